@@ -110,6 +110,30 @@ final class RecoveryScheduler {
         return recoverableServers.stream().anyMatch(runner.pacer()::isWaiting);
     }
 
+    /** In a large outage, a vote would be outdated by the time of the recovery's turn, so the recovery queues first. */
+    void queueBeforeVote(List<Diagnosis> diagnoses, Topology topology, Instant now) {
+        if (diagnoses.isEmpty()
+                || !isIdle()
+                || !isLeader()
+                || !services.readModel().isLargeOutage(now)) {
+            return;
+        }
+        for (Diagnosis diagnosis : diagnoses) {
+            InstanceKey key = diagnosis.key();
+            RecoveryKind kind = diagnosis.actionability().recovery().orElse(null);
+            if (kind != null
+                    && diagnosis.isActionable()
+                    && votes.requiresVote(diagnosis)
+                    && votes.tallyOf(key).isEmpty()
+                    && !runner.pacer().isWaiting(key)
+                    && !runner.pacer().hasTurn(key)
+                    && evaluateGate(summary(diagnosis, topology), kind, topology, gateState(), now)
+                            .isAllowed()) {
+                runner.pacer().enqueue(key, requestReview);
+            }
+        }
+    }
+
     /**
      * The failures on which the nodes vote now. They vote on a queued recovery again when it is its turn. In a large
      * outage, a vote opens only once a recovery needs it.
@@ -260,6 +284,7 @@ final class RecoveryScheduler {
         }
         if (tally.isOverdue() || tally.verdict() == Tally.Verdict.REFUTED) {
             reportBlockReason(failure, kind, tally.describe(), now);
+            runner.pacer().giveUpTurn(failure.key());
         }
         if (tally.isOverdue()
                 && history()
@@ -291,10 +316,7 @@ final class RecoveryScheduler {
     }
 
     private boolean passesGate(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
-        RecoveryGate.GateState gateState = new RecoveryGate.GateState(
-                history().areRecoveriesDisabled(),
-                history().recoveries(),
-                history().serverStatuses().byKey());
+        RecoveryGate.GateState gateState = gateState();
         RecoveryGate.Decision decision = evaluateGate(failure, kind, topology, gateState, now);
         decision.rejectionReason().ifPresent(blockReason -> reportBlockReason(failure, kind, blockReason, now));
         if (decision.isAllowed()) {
@@ -310,6 +332,13 @@ final class RecoveryScheduler {
             preemptingSince.putIfAbsent(failure.key(), now);
         }
         return decision.isAllowed();
+    }
+
+    private RecoveryGate.GateState gateState() {
+        return new RecoveryGate.GateState(
+                history().areRecoveriesDisabled(),
+                history().recoveries(),
+                history().serverStatuses().byKey());
     }
 
     private RecoveryGate.Decision evaluateGate(

@@ -305,8 +305,7 @@ final class Supervisor implements SupervisedCluster {
     private void updateTopology() {
         batchedServers.clear();
         ReplicatedState state = services.recovery().log().state();
-        topology = Topology.of(
-                name,
+        topology = topology.with(
                 PseudoGtidClusters.contains(state, name)
                         ? PseudoGtidClusters.withPseudoGtid(observations.values())
                         : observations.values(),
@@ -361,6 +360,7 @@ final class Supervisor implements SupervisedCluster {
         if (isTickSlow && !timing.isSteady(topology)) {
             scheduleTick(/* isSlow= */ false);
         }
+        scheduler.queueBeforeVote(diagnoses, topology, now);
         votes.update(topology, scheduler.selectForVote(diagnoses, now));
         changelog = changelog.updatedWith(topology, diagnoses, now);
         Map<InstanceKey, String> blockReasons = scheduler.blockReasons();

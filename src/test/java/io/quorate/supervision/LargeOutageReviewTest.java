@@ -18,6 +18,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.RecoveryChange;
 import io.quorate.supervision.peers.Agreement;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ class LargeOutageReviewTest {
     private static final String DEAD = "#p primary refused failing=10s\n+ #a io-error\n+ #b io-error";
 
     private Instant now = Topologies.NOW;
+    private Set<String> codesRequiringVote = Set.of();
     private final Set<InstanceKey> votedServers = new HashSet<>();
     private final List<String> reviewedClusters = new ArrayList<>();
     private final RecordingProbers probers = new RecordingProbers();
@@ -74,6 +76,18 @@ class LargeOutageReviewTest {
         now = now.plusSeconds(9);
         twelfth.observe(DEAD);
         assertThat(votedServers).contains(Topologies.key("c11p"));
+    }
+
+    @Test
+    void aRecoveryQueuesBeforeItsVoteUnlessItIsBlocked() {
+        codesRequiringVote = Set.of("DeadMaster");
+        addClusters(12, DEAD);
+        log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        new Cluster("c12", DEAD);
+
+        assertThat(votedServers).doesNotContain(Topologies.key("c11p")).contains(Topologies.key("c12p"));
+        assertThat(services.runner().pacer().isWaiting(Topologies.key("c11p"))).isTrue();
+        assertThat(services.runner().pacer().isWaiting(Topologies.key("c12p"))).isFalse();
     }
 
     @Test
@@ -153,7 +167,7 @@ class LargeOutageReviewTest {
     private final class RecordingAgreement implements Agreement {
         @Override
         public Set<String> codesRequiringVote() {
-            return Set.of();
+            return codesRequiringVote;
         }
 
         @Override

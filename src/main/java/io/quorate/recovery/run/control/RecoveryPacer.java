@@ -52,11 +52,26 @@ public final class RecoveryPacer {
                 || (waiting.isEmpty() && runningCount.getAsInt() < UNPACED_RECOVERIES)) {
             return true;
         }
+        enqueue(failedServer, retry);
+        return false;
+    }
+
+    /** Joins the queue, however few recoveries are running. See {@link #tryStart}. */
+    public synchronized void enqueue(InstanceKey failedServer, Runnable retry) {
         if (waiting.isEmpty()) {
             tasks.execute(this::admitAll);
         }
         waiting.putIfAbsent(failedServer, retry);
-        return false;
+    }
+
+    /** Whether the server has been admitted, and its recovery has not started yet. */
+    public synchronized boolean hasTurn(InstanceKey failedServer) {
+        return admitted.containsKey(failedServer);
+    }
+
+    /** Lets the queue move on, because the recovery cannot start now. */
+    public synchronized void giveUpTurn(InstanceKey failedServer) {
+        admitted.remove(failedServer);
     }
 
     public synchronized boolean isWaiting(InstanceKey failedServer) {
