@@ -3,6 +3,7 @@ package io.quorate.findings;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,7 +49,21 @@ public final class LiveFindings implements FindingQueries {
     private static final String SERVICE_SCOPE = "service";
 
     /** The parts of a recovery history that are costly to look up for each cluster. */
-    private record HistoryIndex(RecoveryHistory history, ServerStatuses statuses, List<RecoveryRecord> active) {}
+    private record HistoryIndex(
+            RecoveryHistory history, ServerStatuses statuses, Map<InstanceKey, List<RecoveryRecord>> activeByServer) {
+        /** The cluster's running and blocking recoveries, oldest first. */
+        List<RecoveryRecord> activeIn(ClusterView cluster, Instant now) {
+            Map<Long, RecoveryRecord> byId = new TreeMap<>();
+            for (Member member : cluster.topology().members()) {
+                for (RecoveryRecord recovery : activeByServer.getOrDefault(member.key(), List.of())) {
+                    if (recovery.mayBlockAt(now)) {
+                        byId.put(recovery.id(), recovery);
+                    }
+                }
+            }
+            return List.copyOf(byId.values());
+        }
+    }
 
     private final ReadModel readModel;
     private final ReadinessQueries readiness;
@@ -59,7 +75,7 @@ public final class LiveFindings implements FindingQueries {
     private final JobFindings jobFindings;
     private final Map<String, Instant> sinceById = new ConcurrentHashMap<>();
     private volatile HistoryIndex historyIndex =
-            new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, List.of());
+            new HistoryIndex(RecoveryHistory.EMPTY, ServerStatuses.EMPTY, Map.of());
     private volatile Optional<DraftFinding> lastOutageSummary = Optional.empty();
     private volatile boolean hadQuorum = true;
     private volatile boolean hasStarted;
@@ -177,9 +193,7 @@ public final class LiveFindings implements FindingQueries {
         List<LeftBehindServers.Server> leftBehind = LeftBehindServers.of(view, index.statuses(), cluster, now);
         ClusterFacts facts = new ClusterFacts(
                 cluster,
-                index.active().stream()
-                        .filter(recovery -> recovery.mayBlockAt(now) && involves(recovery, cluster))
-                        .toList(),
+                index.activeIn(cluster, now),
                 leftBehind,
                 index.statuses(),
                 ErrantServers.of(
@@ -205,24 +219,27 @@ public final class LiveFindings implements FindingQueries {
     private HistoryIndex indexOf(RecoveryHistory history, Instant now) {
         HistoryIndex index = historyIndex;
         if (index.history() != history) {
-            index = new HistoryIndex(
-                    history,
-                    history.serverStatuses(),
-                    history.recoveries().stream()
-                            .filter(recovery -> recovery.mayBlockAt(now))
-                            .toList());
+            Map<InstanceKey, List<RecoveryRecord>> activeByServer = new HashMap<>();
+            for (RecoveryRecord recovery : history.recoveries()) {
+                if (recovery.mayBlockAt(now)) {
+                    serversOf(recovery)
+                            .forEach(server -> activeByServer
+                                    .computeIfAbsent(server, key -> new ArrayList<>())
+                                    .add(recovery));
+                }
+            }
+            index = new HistoryIndex(history, history.serverStatuses(), activeByServer);
             historyIndex = index;
         }
         return index;
     }
 
     /** A successful failover belongs to its successor's cluster only, not to what remains of the failed primary. */
-    private static boolean involves(RecoveryRecord recovery, ClusterView cluster) {
+    private static Stream<InstanceKey> serversOf(RecoveryRecord recovery) {
         InstanceKey failed = recovery.failure().key();
-        Stream<InstanceKey> servers = recovery.isRunning()
+        return recovery.isRunning()
                 ? Stream.concat(Stream.of(failed), recovery.failure().replicas().stream())
                 : Stream.of(recovery.reportedSuccessor().orElse(failed));
-        return servers.anyMatch(server -> cluster.member(server).isPresent());
     }
 
     private static boolean isPrimaryByHistory(RecoveryHistory history, InstanceKey server) {

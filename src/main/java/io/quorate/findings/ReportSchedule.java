@@ -11,7 +11,7 @@ final class ReportSchedule {
     private static final long MIN_INTERVAL_MILLIS = 2_000;
     private static final long MAX_INTERVAL_MILLIS = 10_000;
 
-    /** The recoveries of a large outage need the CPU time more. */
+    /** The recoveries of a large outage need the CPU time more. The first interval begins with the outage. */
     private static final long LARGE_OUTAGE_INTERVAL_MILLIS = 30_000;
 
     // A slow report shows that the node is short of CPU time, which the probes need more.
@@ -20,6 +20,7 @@ final class ReportSchedule {
 
     private volatile Instant lastStart = Instant.MIN;
     private volatile long pauseMillis;
+    private volatile Instant lastCheckWithoutOutage = Instant.MIN;
 
     /** Returns the seconds since the previous report began. */
     long recordStart(Instant now) {
@@ -33,6 +34,11 @@ final class ReportSchedule {
     }
 
     boolean isDue(int serverCount, boolean isLargeOutage, Instant now) {
+        if (!isLargeOutage) {
+            lastCheckWithoutOutage = now;
+        } else if (now.minusMillis(LARGE_OUTAGE_INTERVAL_MILLIS).isBefore(lastCheckWithoutOutage)) {
+            return false;
+        }
         long intervalMillis = isLargeOutage
                 ? LARGE_OUTAGE_INTERVAL_MILLIS
                 : Math.max(MIN_INTERVAL_MILLIS, Math.min(serverCount * MILLIS_PER_SERVER, MAX_INTERVAL_MILLIS));

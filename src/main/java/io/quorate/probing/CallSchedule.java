@@ -21,7 +21,7 @@ final class CallSchedule {
     private static final Duration STALL_PROBE_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * A regular probe gives way to a large outage only while the last result is younger than this many poll intervals.
+     * A regular probe gives way to a large outage at most this many times in a row.
      * The next result then arrives before the last one counts as stale.
      */
     private static final int MAX_POSTPONED_POLLS = 3;
@@ -104,10 +104,15 @@ final class CallSchedule {
     /** Whether a regular probe that is due waits for another poll interval. */
     boolean postponesProbe(ProberState state) {
         Observation last = state.observation();
+        // The timers of a busy node are late, so allow half an interval more.
+        Duration maxAge = settings()
+                .pollPeriod()
+                .multipliedBy(2L * MAX_POSTPONED_POLLS + 1)
+                .dividedBy(2);
         return (givesWayToOutage(state) || isOwnersResultLikelyQueued(state))
                 && last.isLastCheckValid()
                 && !hasCommitStall(state)
-                && last.isCheckedWithin(settings().pollPeriod().multipliedBy(MAX_POSTPONED_POLLS), now());
+                && last.isCheckedWithin(maxAge, now());
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +32,16 @@ class ReportScheduleTest {
         Instant dueAt = Instant.EPOCH.plusSeconds(seconds);
         assertThat(schedule.isDue(servers, isLargeOutage, dueAt)).isFalse();
         assertThat(schedule.isDue(servers, isLargeOutage, dueAt.plusMillis(1))).isTrue();
+    }
+
+    @Test
+    void noBackgroundReportRunsInTheFirstHalfMinuteOfALargeOutage() {
+        ReportSchedule schedule = new ReportSchedule();
+        schedule.recordStart(Instant.EPOCH);
+        schedule.recordDuration(Duration.ofSeconds(2));
+
+        assertThat(schedule.isDue(5000, false, Instant.ofEpochSecond(38))).isFalse();
+        assertThat(schedule.isDue(5000, true, Instant.ofEpochSecond(67))).isFalse();
+        assertThat(schedule.isDue(5000, true, Instant.ofEpochSecond(69))).isTrue();
     }
 }

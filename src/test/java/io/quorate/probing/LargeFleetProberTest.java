@@ -204,4 +204,16 @@ class LargeFleetProberTest {
         runCalls();
         assertThat(server.probeCount).hasValue(2);
     }
+
+    @Test
+    void lateTimersDoNotEndThePauseOfRegularProbesEarly() {
+        startProber(Duration.ZERO, 20);
+        runCalls();
+        beginOutage(17, /* isShortOfCpu= */ true);
+
+        runSteps(3, 5100);
+        assertThat(server.probeCount).hasValue(1);
+        runSteps(1, 5100);
+        assertThat(server.probeCount).hasValue(2);
+    }
 }

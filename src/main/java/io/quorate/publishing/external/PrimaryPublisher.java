@@ -17,13 +17,16 @@ import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.KeyValueChange.Condition;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
 import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.MapDifference;
 import io.quorate.statemachine.ReplicatedState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
@@ -154,12 +157,14 @@ public final class PrimaryPublisher implements AutoCloseable {
     }
 
     /** Detects a change of primary, so that the cluster's key is updated immediately. */
-    @SuppressWarnings("ReferenceEquality")
     private synchronized boolean hasNewPrimaries(ClusterRegistry clusters) {
         ClusterRegistry previousClusters = lastSeenClusters;
         lastSeenClusters = clusters;
-        return previousClusters != clusters
-                && !previousClusters.byName().keySet().equals(clusters.byName().keySet());
+        Set<String> changedNames = new HashSet<>();
+        MapDifference.collectChangedKeys(changedNames, previousClusters.byName(), clusters.byName());
+        return changedNames.stream()
+                .anyMatch(name -> previousClusters.byName().containsKey(name)
+                        != clusters.byName().containsKey(name));
     }
 
     /** Runs on a thread of the replicated log. */

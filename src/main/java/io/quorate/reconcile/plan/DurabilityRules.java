@@ -7,6 +7,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
@@ -15,6 +16,7 @@ import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Claims;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,12 +82,40 @@ public final class DurabilityRules {
                     : Optional.empty();
         }
         return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
+                .filter(cluster -> !awaitsProbeAfterLargeOutageFailover(facts, cluster))
                 .filter(cluster ->
                         !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
                 .flatMap(cluster -> new DurabilityPlanner(
                                 cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
                         .nextStep()
                         .map(step -> repair(facts, cluster, step)));
+    }
+
+    /**
+     * A probe from during the failover shows the new primary without its acknowledging replicas, which looks urgent. A
+     * successful failover has seen them connect, and has requested a new probe. In a large outage, waiting for that probe
+     * saves a login to each server.
+     */
+    private static boolean awaitsProbeAfterLargeOutageFailover(ServerFacts facts, SemiSyncCluster cluster) {
+        RecoveryHistory history = facts.state().recoveries();
+        Instant probedAt = cluster.topology()
+                .primary()
+                .flatMap(primary -> primary.observation().lastSeen())
+                .orElse(Instant.MAX);
+        return enforcesLosslessPolicy(cluster)
+                && history.isLargeOutage(facts.now())
+                && history.involving(cluster.primary().key()).stream()
+                        .filter(recovery -> recovery.result()
+                                .filter(RecoveryRecord.Result::isSuccessful)
+                                .isPresent())
+                        .flatMap(recovery -> recovery.ended().stream())
+                        .anyMatch(probedAt::isBefore);
+    }
+
+    private static boolean enforcesLosslessPolicy(SemiSyncCluster cluster) {
+        return cluster.policy().isLossless()
+                && SemiSyncVerdict.of(cluster.primary()).guaranteedCount()
+                        == cluster.policy().countFor(cluster.primary());
     }
 
     private static ServerRepair repair(ServerFacts facts, SemiSyncCluster cluster, DurabilityStep step) {
@@ -106,9 +136,7 @@ public final class DurabilityRules {
         Instance primary = cluster.primary();
         boolean correctsRecord = step instanceof DurabilityStep.StoreRecord
                 && ServerFacts.tag(state, primary.key(), Acknowledgers.TAG).isPresent();
-        return cluster.policy().isLossless()
-                && SemiSyncVerdict.of(primary).guaranteedCount()
-                        == cluster.policy().countFor(primary)
+        return enforcesLosslessPolicy(cluster)
                 && !primary.semiSync().hasTooFewReplicas()
                 && primary.impairments().commitStall().isEmpty()
                 && cluster.unreachableReplicas().isEmpty()
@@ -148,8 +176,7 @@ public final class DurabilityRules {
 
     /** The published topology may not contain the observation that triggered the rule yet. */
     private static Topology withLatestObservation(ServerFacts facts, Topology topology) {
-        return Topology.of(
-                topology.name(),
+        return topology.with(
                 topology.members().stream()
                         .map(member -> member.key().equals(facts.key())
                                         && member.observation().multiSource().isEmpty()

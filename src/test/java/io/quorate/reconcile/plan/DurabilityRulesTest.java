@@ -52,6 +52,10 @@ class DurabilityRulesTest {
     }
 
     private boolean isPutOff(Topology topology) {
+        return nextRepair(topology).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
+    }
+
+    private Optional<ServerRepair> nextRepair(Topology topology) {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
                 RecoveryPolicy.DEFAULT, new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
         ServerFacts facts = new ServerFacts(
@@ -66,7 +70,7 @@ class DurabilityRulesTest {
                 Optional.empty(),
                 Map.of(),
                 Topologies.NOW);
-        return DurabilityRules.nextRepair(facts).orElseThrow() instanceof ServerRepair.AfterGracePeriod;
+        return DurabilityRules.nextRepair(facts);
     }
 
     @ParameterizedTest
@@ -132,5 +136,17 @@ class DurabilityRulesTest {
 
     private static Observation replica(String keywords) {
         return parse("db1; + db2 " + keywords).member(key("db2")).orElseThrow().observation();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 2s, false", "10, 0s, true", "9, 2s, true"})
+    void aProbeFromDuringASuccessfulFailoverStartsNoWorkInALargeOutage(int otherCount, String age, boolean startsWork) {
+        IntStream.range(0, otherCount)
+                .forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
+        new PastRecoveries(log).addCompleted("db0", "db1");
+
+        assertThat(nextRepair(parse("db1 LOSSLESS clients=0 seen=" + age + "; + db2 ACK"))
+                        .isPresent())
+                .isEqualTo(startsWork);
     }
 }
