@@ -197,11 +197,12 @@ public final class FleetBench {
         fleet.resetCounters();
         long startNanos = System.nanoTime();
         Duration simulatorCpuBefore = fleet.cpuTime();
+        List<ClusterNode> nodes =
+                nodeProcesses.nodes().stream().filter(ClusterNode::isRunning).toList();
         List<Double> cpuSecondsBefore =
-                nodeProcesses.nodes().stream().map(FleetBench::cpuSeconds).toList();
-        List<ProcessCost> costsBefore = nodeProcesses.nodes().stream()
-                .map(node -> ProcessCost.of(node.process().pid()))
-                .toList();
+                nodes.stream().map(FleetBench::cpuSeconds).toList();
+        List<ProcessCost> costsBefore =
+                nodes.stream().map(node -> ProcessCost.of(node.process().pid())).toList();
         Waiting.pause(Duration.ofSeconds(seconds));
         double elapsedSeconds = secondsSince(startNanos);
         long probes = fleet.probeCount();
@@ -213,15 +214,19 @@ public final class FleetBench {
                 probes / elapsedSeconds,
                 fleet.pingCount() / elapsedSeconds,
                 fleet.cpuTime().minus(simulatorCpuBefore).toMillis() / 1e3 / elapsedSeconds);
-        for (ClusterNode node : nodeProcesses.nodes()) {
+        for (ClusterNode node : nodes) {
             long pid = node.process().pid();
             String statusFile = "/proc/" + pid + "/status";
-            double usedCpuSeconds = cpuSeconds(node) - cpuSecondsBefore.get(node.number());
+            double usedCpuSeconds = cpuSeconds(node) - cpuSecondsBefore.get(nodes.indexOf(node));
             Report.line(
                     "  node %d: %.2f cores (%.2f without the JIT compiler), %.2f ms per probe, RSS %d MB (peak %d), %d threads",
                     node.number(),
                     usedCpuSeconds / elapsedSeconds,
-                    ProcessCost.of(pid).minus(costsBefore.get(node.number())).cpuMillis() / 1e3 / elapsedSeconds,
+                    ProcessCost.of(pid)
+                                    .minus(costsBefore.get(nodes.indexOf(node)))
+                                    .cpuMillis()
+                            / 1e3
+                            / elapsedSeconds,
                     1e3 * usedCpuSeconds / probes,
                     Machine.readProcField(statusFile, "VmRSS") / 1024,
                     Machine.readProcField(statusFile, "VmHWM") / 1024,

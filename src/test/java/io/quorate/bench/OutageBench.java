@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,11 @@ public final class OutageBench {
 
     /** A phase that takes longer is reported as far as it got, so that a slow build still gives a bound. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    /** The outage's measurement ends when no cluster has become writable for this long. */
+    private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
+
+    private record Progress(long promotedCount, double seconds, double cpuSeconds) {}
 
     private final NamedArguments arguments;
     private final SimulatedFleet fleet;
@@ -64,7 +70,7 @@ public final class OutageBench {
                 try {
                     bench.run();
                 } finally {
-                    bench.saveLogs();
+                    bench.saveLogs(installation.equals(Installations.own()) ? "node" : "other-node");
                 }
             }
         }
@@ -119,6 +125,7 @@ public final class OutageBench {
         if (arguments.number("lost") > 0) {
             loseDataCenter(arguments.number("lost"));
             pauses.endPhase("outage");
+            FleetBench.measure("after the outage", fleet, nodes, arguments.number("seconds"));
         }
     }
 
@@ -135,25 +142,22 @@ public final class OutageBench {
             leader.kill();
         }
         Runnable sampleMemory = () -> peakMegabytes[0] = Math.max(peakMegabytes[0], residentMegabytes(survivors));
-        for (int count : List.of(1, lost / 2, lost)) {
-            boolean isReached = Waiting.isMetWithin(LIMIT.minusNanos(System.nanoTime() - start), () -> {
-                sampleMemory.run();
-                return fleet.promotedCount() >= count;
-            });
-            Report.line(
-                    "%d of %d clusters writable after %.1f s",
-                    isReached ? count : fleet.promotedCount(), lost, secondsSince(start));
-            if (!isReached) {
-                break;
-            }
-        }
-        double cpu = cpuSeconds(survivors) - cpuBefore;
-        Report.line(
-                "CPU time of the nodes until then: %.1f s, or %.0f ms per recovery; load average %s",
-                cpu, 1e3 * cpu / fleet.promotedCount(), Machine.loadAverage());
-        Waiting.isMetWithin(LIMIT.minusNanos(System.nanoTime() - start), () -> {
+        List<Progress> progress = new ArrayList<>(List.of(new Progress(0, 0, 0)));
+        Waiting.isMetWithin(LIMIT, () -> {
             sampleMemory.run();
-            return fleet.repointedCount() == 2L * lost;
+            long count = fleet.promotedCount();
+            Progress last = progress.get(progress.size() - 1);
+            if (count > last.promotedCount()) {
+                progress.add(new Progress(count, secondsSince(start), cpuSeconds(survivors) - cpuBefore));
+            }
+            return count == lost
+                    || (count == last.promotedCount()
+                            && secondsSince(start) - last.seconds() > STALL_LIMIT.toSeconds());
+        });
+        report(progress, lost);
+        Waiting.isMetWithin(STALL_LIMIT, () -> {
+            sampleMemory.run();
+            return fleet.repointedCount() == 2 * fleet.promotedCount();
         });
         Report.line(
                 "%d of %d replicas repointed after %.1f s and %d logins",
@@ -162,6 +166,21 @@ public final class OutageBench {
                 "largest RSS: %d MB before, %d MB at the peak (%.2f times; target: at most 1.5)",
                 steadyMegabytes, peakMegabytes[0], (double) peakMegabytes[0] / steadyMegabytes);
         Report.line("writable servers: %d; expected: %d", fleet.writableCount(), arguments.number("clusters"));
+    }
+
+    /** A build that leaves some clusters without a primary is timed until its last promotion. */
+    private static void report(List<Progress> progress, int lost) {
+        Progress last = progress.get(progress.size() - 1);
+        for (long count : List.of(1L, lost / 2L, lost * 9L / 10, last.promotedCount())) {
+            progress.stream()
+                    .filter(step -> step.promotedCount() >= count)
+                    .findFirst()
+                    .ifPresent(step ->
+                            Report.line("%d of %d clusters writable after %.1f s", count, lost, step.seconds()));
+        }
+        Report.line(
+                "CPU time of the nodes until then: %.1f s, or %.0f ms per recovery; load average %s",
+                last.cpuSeconds(), 1e3 * last.cpuSeconds() / last.promotedCount(), Machine.loadAverage());
     }
 
     private static long residentMegabytes(List<ClusterNode> nodes) {
@@ -177,11 +196,11 @@ public final class OutageBench {
         return nodes.stream().mapToDouble(FleetBench::cpuSeconds).sum();
     }
 
-    private void saveLogs() throws IOException {
+    private void saveLogs(String prefix) throws IOException {
         if (!arguments.text("logs").isEmpty()) {
             Path folder = Files.createDirectories(Path.of(arguments.text("logs")));
             for (ClusterNode node : nodes.nodes()) {
-                Files.writeString(folder.resolve("node" + node.number() + ".log"), node.logOutput());
+                Files.writeString(folder.resolve(prefix + node.number() + ".log"), node.logOutput());
             }
         }
     }
