@@ -22,7 +22,6 @@ public final class ActorMailbox implements Mailbox {
 
     // Only the actor accesses these fields.
     private @Nullable ActorContext<Runnable> context;
-
     private final Map<Object, ActorTimer> timers = new HashMap<>();
     private boolean isStopped;
     private long childCount;
@@ -39,7 +38,6 @@ public final class ActorMailbox implements Mailbox {
 
     private Behavior<Runnable> receive(ActorContext<Runnable> context) {
         this.context = context;
-
         return Behaviors.receiveMessage(task -> {
             task.run();
             return isStopped ? Behaviors.stopped() : Behaviors.same();

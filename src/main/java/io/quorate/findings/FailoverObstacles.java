@@ -69,9 +69,9 @@ final class FailoverObstacles {
             // An answer lives long enough to reach the old generation, where a new copy each time would pile up.
             structure = answer.structure();
         }
-        expiredClusters.remove(cluster.name());
         answer = new Answer(structure, now, evaluator.get().flatMap(FailoverObstacles::obstacle));
         answersByCluster.put(cluster.name(), answer);
+        expiredClusters.remove(cluster.name());
         return answer.obstacle();
     }
 

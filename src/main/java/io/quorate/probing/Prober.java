@@ -122,7 +122,6 @@ public final class Prober {
     private boolean isRetryAfterPreemption;
 
     private Prober(ActorContext<Command> context, ServerGateway gateway, ProbeServices services, Sources sources) {
-
         ActorRef<Command> actor = context.getSelf();
         Executor mailbox = task -> actor.tell(new TimerExpired(task));
         this.self = actor;

@@ -258,7 +258,6 @@ final class Logins {
     }
 
     private synchronized void leaveUnclaimed(Target target, Login login) {
-
         List<Login> logins = unclaimedLogins.computeIfAbsent(target, t -> new ArrayList<>());
         logins.add(login);
         logins.sort(Comparator.comparingLong(Login::startedAt));
