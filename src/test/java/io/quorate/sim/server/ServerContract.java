@@ -170,7 +170,11 @@ abstract class ServerContract {
         softly.assertThat(primary.probe().settings().isOn("offline_mode")).isTrue();
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
         await("an I/O error", () -> channel(replicaA).ioError().isPresent());
-        softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(3032);
+        // The replica's immediate reconnect occasionally ends with a lost connection instead of the refusal.
+        softly.assertThat(channel(replicaA).ioError().number()).isIn(2013, 3032);
+        replicaA.stopReplication("", BOTH);
+        replicaA.startReplication("", BOTH);
+        await("the refusal", () -> channel(replicaA).ioError().number() == 3032);
         softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
     }
 
