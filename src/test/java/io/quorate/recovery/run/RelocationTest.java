@@ -245,4 +245,21 @@ class RelocationTest {
     private static InstanceKey key(String name) {
         return Topologies.key(name);
     }
+
+    @Test
+    void startsAnIoThreadThatAForcedReconnectStoppedButNotOneThatAnOperatorStopped() {
+        Incident afterLeaderChange = incident("""
+                db1 primary
+                + db2 refused
+                  + db4 io-stopped gtid=1-900 tag=forced-reconnect
+                  + db5 io-stopped gtid=1-900
+                  + db6 io-error gtid=1-900
+                + db3
+                """);
+
+        assertThat(result(afterLeaderChange.recover()).isSuccessful()).isTrue();
+
+        assertReplicatesFrom(afterLeaderChange, "db4", "db3");
+        assertThat(afterLeaderChange.servers.server("db5").isIoThreadRunning()).isFalse();
+    }
 }

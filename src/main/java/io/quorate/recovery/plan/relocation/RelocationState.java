@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
@@ -143,7 +144,8 @@ public record RelocationState(
         List<InstanceKey> restartable = pendingReplicas().stream()
                 .filter(key -> !stoppedByRecovery.contains(key))
                 .filter(key -> channelOf(key)
-                        .map(currentChannel -> isStoppedUnintentionally(currentChannel, earlierState.channelOf(key)))
+                        .map(currentChannel ->
+                                isStoppedUnintentionally(currentChannel, earlierState.wasMeantToReceive(key)))
                         .orElse(false))
                 .toList();
         return withChangedChannels(
@@ -160,13 +162,18 @@ public record RelocationState(
         return state == ThreadState.STOPPED ? ThreadState.CONNECTING : state;
     }
 
-    private static boolean isStoppedUnintentionally(
-            ReplicationChannel currentChannel, Optional<ReplicationChannel> earlierChannel) {
+    /** Whether the I/O thread was started, or stopped only by a forced reconnect, which may be an earlier leader's. */
+    private boolean wasMeantToReceive(InstanceKey replica) {
+        return channelOf(replica)
+                        .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                        .isPresent()
+                || annotations(replica).tags().containsKey(ReservedTags.FORCED_RECONNECT);
+    }
+
+    private static boolean isStoppedUnintentionally(ReplicationChannel currentChannel, boolean wasMeantToReceive) {
         boolean isOnlyIoStopped = currentChannel.ioThread() == ThreadState.STOPPED
                 && currentChannel.sqlThread().isRunning();
-        boolean wasRunning =
-                earlierChannel.map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
-        return isOnlyIoStopped && (wasRunning || currentChannel.ioError().isPresent());
+        return isOnlyIoStopped && (wasMeantToReceive || currentChannel.ioError().isPresent());
     }
 
     private RelocationState withChangedChannels(
