@@ -84,6 +84,10 @@ public final class PostHooks {
                     hookValuesFor(point, context, recovery.failure().key(), result),
                     event -> event.timelineStep().ifPresent(journal::record));
         }
-        var unused = services.log().propose(new CompleteHooks(recovery.uid()));
+        // This leader does not come back to the hooks, and the old primary cannot rejoin while they are pending.
+        CompleteHooks completion = new CompleteHooks(recovery.uid());
+        var unused = services.log()
+                .propose(completion)
+                .exceptionallyCompose(lost -> services.log().propose(completion));
     }
 }

@@ -284,4 +284,15 @@ class InterruptedRecoveriesTest {
         assertThat(recovery("u1").hasPendingHooks()).isFalse();
         assertThat(log.steps("u1")).last().asString().contains("may not have run", "within 10 minutes");
     }
+
+    @Test
+    void repeatsALostCompletionButNotTheHooks() {
+        endWithPendingHooks();
+        log.rejectNext(RecoveryChange.CompleteHooks.class);
+
+        checkAtSeconds(0, 1, 10);
+
+        assertThat(hookPointsRun).containsExactly(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(recovery("u1").hasPendingHooks()).isFalse();
+    }
 }
