@@ -40,9 +40,9 @@ add_sizing_options() {
     -XX:MinHeapFreeRatio=40 -XX:MaxHeapFreeRatio=50 -Xss512k -XX:ReservedCodeCacheSize=128m)
   # The first full collection makes the young generation half as large as the old one, which suits 5,000 servers if the
   # heap starts at 176 MB. Unused heap takes no memory. The JVM would not start with a lower maximum, which an operator
-  # may choose, and which the demo gives its nodes. From 30% of the memory on, as in the image, the maximum is enough.
+  # may choose. From 30% of the memory on, as in the image, the maximum is enough.
   local chosen="${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
-  if ((memory_mb >= 1024)) && [[ $1 != demo && ! ${chosen//MaxRAMPercentage=[3-9][0-9]/} =~ -Xmx|MaxHeapSize|MaxRAM ]]; then
+  if ((memory_mb >= 1024)) && [[ ! ${chosen//MaxRAMPercentage=[3-9][0-9]/} =~ -Xmx|MaxHeapSize|MaxRAM ]]; then
     options+=(-Xms176m)
   else
     options+=(-Xms48m)

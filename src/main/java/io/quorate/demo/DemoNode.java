@@ -27,7 +27,7 @@ final class DemoNode implements AutoCloseable {
     /**
      * The heap of each node. It is enough for four MySQL servers, and small so that three nodes fit on a small machine.
      */
-    private static final String HEAP = "-Xmx128m";
+    private static final List<String> HEAP = List.of("-Xms48m", "-Xmx128m");
 
     /** The number of log lines shown when a node fails to start. */
     private static final int LOG_TAIL_LINES = 10;
@@ -49,7 +49,8 @@ final class DemoNode implements AutoCloseable {
         List<String> javaCommand = new ArrayList<>();
         javaCommand.add(ProcessHandle.current().info().command().orElse("java"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> !option.startsWith("-Xmx") && !option.startsWith("-agentlib"))
+                .filter(option ->
+                        !option.startsWith("-Xms") && !option.startsWith("-Xmx") && !option.startsWith("-agentlib"))
                 .forEach(javaCommand::add);
         javaCommand.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return javaCommand;
@@ -61,7 +62,8 @@ final class DemoNode implements AutoCloseable {
         // Temporary files that a killed node leaves behind are then deleted with the demo's folder.
         command.add("-Djava.io.tmpdir=" + spec.file().resolveSibling("tmp"));
         Files.createDirectories(spec.file().resolveSibling("tmp"));
-        command.addAll(List.of(HEAP, "io.quorate.app.Main", "server", "--config"));
+        command.addAll(HEAP);
+        command.addAll(List.of("io.quorate.app.Main", "server", "--config"));
         command.add(spec.file().toString());
         File logFile = logFile(spec).toFile();
         return new DemoNode(

@@ -41,6 +41,9 @@ final class DemoNodes implements AutoCloseable {
     DemoNode awaitLeader() throws InterruptedException {
         try {
             return await("no leader was elected", () -> {
+                if (!hasMajority()) {
+                    throw new DemoFailed("no leader can be elected, because most nodes have exited");
+                }
                 for (DemoNode node : nodes) {
                     if (node.isAlive() && node.isLeader()) {
                         return Optional.of(node);
@@ -50,9 +53,17 @@ final class DemoNodes implements AutoCloseable {
             });
         } catch (DemoFailed failed) {
             // Include the log in the message, because the log file is deleted with the demo's folder.
-            throw new DemoFailed(failed.getMessage() + ". Last log lines of node 1:\n"
-                    + nodes.get(0).logTail());
+            // Without a majority, a node that has exited shows the cause; otherwise a running node does.
+            DemoNode node = nodes.stream()
+                    .filter(other -> other.isAlive() == hasMajority())
+                    .findFirst()
+                    .orElse(nodes.get(0));
+            throw new DemoFailed(failed.getMessage() + ". Last log lines of " + node.name() + ":\n" + node.logTail());
         }
+    }
+
+    private boolean hasMajority() {
+        return nodes.stream().filter(DemoNode::isAlive).count() > nodes.size() / 2;
     }
 
     /** The {@code /api/v2/fleet} response of the first node that answers. */

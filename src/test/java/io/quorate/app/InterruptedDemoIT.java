@@ -194,6 +194,8 @@ class InterruptedDemoIT {
                                 Path.of(System.getProperty("java.home"), "bin", "java")
                                         .toString(),
                                 "-XX:+UseSerialGC",
+                                // As with the launcher, this exceeds the maximum heap of the demo's nodes.
+                                "-Xms176m",
                                 "-XX:TieredStopAtLevel=1",
                                 "-Djava.io.tmpdir=" + workFolder.resolve("tmp"),
                                 "-Dlogback.configurationFile=" + Path.of("src/main/resources/logback.xml"),

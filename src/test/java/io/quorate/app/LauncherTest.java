@@ -151,20 +151,18 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1024, server, '', -Xms176m",
-        "512, server, '', -Xms48m",
-        "8192, server, -Xmx128m, -Xms48m",
-        "8192, server, -XX:MaxRAMPercentage=1, -Xms48m",
-        "1024, server, -XX:MaxRAMPercentage=50, -Xms176m",
-        "8192, demo, '', -Xms48m"
+        "1024, '', -Xms176m",
+        "512, '', -Xms48m",
+        "8192, -Xmx128m, -Xms48m",
+        "8192, -XX:MaxRAMPercentage=1, -Xms48m",
+        "1024, -XX:MaxRAMPercentage=50, -Xms176m"
     })
-    void startsWithALargeHeapOnlyIfTheMaximumAllowsIt(int megabytes, String command, String options, String expected)
+    void startsWithALargeHeapOnlyIfTheMaximumAllowsIt(int megabytes, String options, String expected)
             throws IOException {
         install(/* isPackagedInstall= */ true, "echo 2");
         write("proc/meminfo", "MemTotal: " + megabytes * 1024 + " kB\n");
-        write("target/servers/.complete", "");
 
-        assertThat(launch(command, options))
+        assertThat(launch("server", options))
                 .filteredOn(option -> option.startsWith("-Xms"))
                 .containsExactly(expected);
     }
