@@ -85,6 +85,9 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
 
     private static final Duration SPREAD_PER_SERVER = Duration.ofMillis(10);
 
+    /** A probe that began before a request cannot answer it, so a prober that is started for a request waits for it. */
+    private static final Duration FIRST_REQUEST_WAIT = Duration.ofSeconds(1);
+
     private final ServerGateways gateways;
     private final ProbeServices services;
     private final Map<InstanceKey, ActorRef<Prober.Command>> probers = new HashMap<>();
@@ -179,7 +182,7 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
             probers.remove(request.key());
         }
         ActorRef<Prober.Command> prober = probers.get(request.key());
-        (prober == null ? startProber(request.key(), Duration.ZERO) : prober)
+        (prober == null ? startProber(request.key(), FIRST_REQUEST_WAIT) : prober)
                 .tell(new Prober.ProbeNow(Optional.of(request.replyTo())));
         return this;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import io.quorate.model.InstanceKey;
@@ -100,6 +101,32 @@ class ProberManagerTest {
                     .allMatch(key -> probedServers.contains(new InstanceKey(key.host(), 3 - key.port())));
             ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
             assertThat(probedServers).hasSize(200);
+        } finally {
+            manualTimeKit.shutdownTestKit();
+        }
+    }
+
+    @Test
+    void aRequestForANewServerCostsOneProbe() {
+        ActorTestKit manualTimeKit =
+                ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
+        try {
+            TestProbe<Observation> replies = manualTimeKit.createTestProbe();
+            manualTimeKit
+                    .spawn(
+                            ProberManagerFixtures.create(
+                                    gateways(),
+                                    this::onObservation,
+                                    ProbeSettings.DEFAULT,
+                                    Runnable::run,
+                                    InstantSource.system()),
+                            DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"))
+                    .tell(new ProberManager.ProbeAndReply(DB1, replies.ref()));
+
+            assertThat(replies.receiveMessage(Duration.ofSeconds(60)).isLastCheckValid())
+                    .isTrue();
+            ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(2));
+            assertThat(openedGateways.get(0).probeCount).hasValue(1);
         } finally {
             manualTimeKit.shutdownTestKit();
         }
