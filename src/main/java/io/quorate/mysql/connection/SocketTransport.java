@@ -52,7 +52,7 @@ final class SocketTransport {
 
     /** Opens the TCP connection to the first address that accepts one. */
     TimedSocket connect() throws IOException {
-        IOException failure = new SocketException("The host has no IP address to connect to");
+        IOException failure = null;
         for (InetAddress address : addresses) {
             try {
                 return connect(address);
@@ -60,7 +60,7 @@ final class SocketTransport {
                 failure = e;
             }
         }
-        throw failure;
+        throw failure != null ? failure : new SocketException("The host has no IP address to connect to");
     }
 
     private TimedSocket connect(InetAddress address) throws IOException {
