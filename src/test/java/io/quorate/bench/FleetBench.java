@@ -214,6 +214,9 @@ public final class FleetBench {
                 probes / elapsedSeconds,
                 fleet.pingCount() / elapsedSeconds,
                 fleet.cpuTime().minus(simulatorCpuBefore).toMillis() / 1e3 / elapsedSeconds);
+        nodeProcesses.nodes().stream()
+                .filter(node -> !nodes.contains(node))
+                .forEach(node -> Report.line("  node %d: NOT RUNNING", node.number()));
         for (ClusterNode node : nodes) {
             long pid = node.process().pid();
             String statusFile = "/proc/" + pid + "/status";
