@@ -10,6 +10,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;
 import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Vote;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
@@ -29,6 +30,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reviews, probes and votes of a node whose recoveries never get any CPU time. */
 class LargeOutageReviewTest {
@@ -39,6 +42,8 @@ class LargeOutageReviewTest {
 
     private Instant now = Topologies.NOW;
     private Set<String> codesRequiringVote = Set.of();
+    private List<Vote> votes = List.of();
+    private final List<Runnable> backgroundTasks = new ArrayList<>();
     private final Set<InstanceKey> votedServers = new HashSet<>();
     private final List<String> reviewedClusters = new ArrayList<>();
     private final RecordingProbers probers = new RecordingProbers();
@@ -88,6 +93,20 @@ class LargeOutageReviewTest {
         assertThat(votedServers).doesNotContain(Topologies.key("c11p")).contains(Topologies.key("c12p"));
         assertThat(services.runner().pacer().isWaiting(Topologies.key("c11p"))).isTrue();
         assertThat(services.runner().pacer().isWaiting(Topologies.key("c12p"))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PENDING, true", "REACHED, false"})
+    void aRecoveryKeepsItsTurnUnlessTheVoteRefutesTheFailure(Vote.State vote, boolean keepsTurn) {
+        codesRequiringVote = Set.of("DeadMaster");
+        Cluster queued = addClusters(12, DEAD).get(11);
+        votes = List.of(new Vote("n2", Optional.empty(), /* countsTowardMajority= */ true, vote, ""));
+        List.copyOf(backgroundTasks).forEach(Runnable::run);
+        assertThat(services.runner().pacer().hasTurn(Topologies.key("c11p"))).isTrue();
+
+        queued.mailbox.runTasks();
+
+        assertThat(services.runner().pacer().hasTurn(Topologies.key("c11p"))).isEqualTo(keepsTurn);
     }
 
     @Test
@@ -150,7 +169,7 @@ class LargeOutageReviewTest {
                         (point, values, listener) -> HookResult.of(point, List.of()),
                         PoliciesFixtures.uniform(policy),
                         "",
-                        new ThreadTasks(task -> {}, () -> now),
+                        new ThreadTasks(backgroundTasks::add, () -> now),
                         task -> {},
                         new RecoveryActivity((phase, duration) -> {}),
                         failure -> Optional.empty()),
@@ -173,7 +192,9 @@ class LargeOutageReviewTest {
         @Override
         public Optional<Tally> openVote(Observation failedObservation, Runnable onChange) {
             votedServers.add(failedObservation.key());
-            return Optional.empty();
+            return votes.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Tally(failedObservation.key(), now, votes, /* isOverdue= */ false));
         }
 
         @Override
