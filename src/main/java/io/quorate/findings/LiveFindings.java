@@ -204,7 +204,7 @@ public final class LiveFindings implements FindingQueries {
                                 .toList()),
                 server -> isPrimaryByHistory(index.history(), server),
                 server -> detectedAt(index.history(), server, now),
-                new LiveForecasts(cluster, now),
+                new LiveForecasts(view, cluster, now),
                 readiness.durability(cluster),
                 hadQuorum && readModel.leadership().leader().isPresent(),
                 settings.get(),
@@ -307,10 +307,12 @@ public final class LiveFindings implements FindingQueries {
     }
 
     private final class LiveForecasts implements ClusterFacts.Forecasts {
+        private final FleetView view;
         private final ClusterView cluster;
         private final Instant now;
 
-        LiveForecasts(ClusterView cluster, Instant now) {
+        LiveForecasts(FleetView view, ClusterView cluster, Instant now) {
+            this.view = view;
             this.cluster = cluster;
             this.now = now;
         }
@@ -322,12 +324,12 @@ public final class LiveFindings implements FindingQueries {
 
         @Override
         public Optional<ReadinessForecast> ofFailure(InstanceKey server) {
-            return readiness.evaluator(cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
+            return readiness.evaluator(view, cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
         }
 
         @Override
         public Optional<String> failoverObstacle() {
-            return obstacles.of(cluster, () -> readiness.evaluator(cluster), now);
+            return obstacles.of(cluster, () -> readiness.evaluator(view, cluster), now);
         }
     }
 }

@@ -115,7 +115,8 @@ public final class LiveReadiness implements ReadinessQueries {
     public Optional<ReadinessDocument> readiness(ClusterView cluster) {
         ServiceHealth health = health();
         Readiness readiness = LeaderHealth.applyTo(
-                LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodesReport(), clock.instant())));
+                LeaderHealth.defect(health),
+                Readiness.of(evaluator(readModel.view(), cluster, nodesReport(), clock.instant())));
         return Optional.of(
                 ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
                         .withLastDrill(cluster.id().map(lastDrills()::get).map(DrillReportDocument::of))
@@ -139,8 +140,8 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     @Override
-    public Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
-        return Optional.of(evaluator(cluster, nodesReport(), clock.instant()));
+    public Optional<ReadinessEvaluator> evaluator(FleetView view, ClusterView cluster) {
+        return Optional.of(evaluator(view, cluster, nodesReport(), clock.instant()));
     }
 
     @Override
@@ -162,7 +163,8 @@ public final class LiveReadiness implements ReadinessQueries {
 
     /** The forecast for each current failure. */
     List<ReadinessForecast> failureForecasts(ClusterView cluster) {
-        return evaluator(cluster, nodesReport(), clock.instant()).currentFailures();
+        return evaluator(readModel.view(), cluster, nodesReport(), clock.instant())
+                .currentFailures();
     }
 
     static List<Preview.Line> plannedSteps(ReadinessForecast readinessForecast, ClusterView cluster) {
@@ -177,7 +179,7 @@ public final class LiveReadiness implements ReadinessQueries {
     public Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster) {
         Instant now = clock.instant();
         NodesReport report = nodesReport();
-        ReadinessEvaluator readinessEvaluator = evaluator(cluster, report, now);
+        ReadinessEvaluator readinessEvaluator = evaluator(readModel.view(), cluster, report, now);
         List<ReadinessForecast> failureForecasts = readinessEvaluator.currentFailures();
         return Optional.of(RecoveryExplanationDocument.of(
                         LeaderHealth.applyTo(LeaderHealth.defect(health()), Readiness.of(readinessEvaluator)),
@@ -213,13 +215,14 @@ public final class LiveReadiness implements ReadinessQueries {
     private FleetReadiness compute(FleetView fleet, Optional<Defect> leaderDefect, Instant now) {
         NodesReport report = nodesReport();
         List<Readiness> clusters = LeftBehindServers.clusters(fleet).stream()
-                .map(cluster -> LeaderHealth.applyTo(leaderDefect, Readiness.of(evaluator(cluster, report, now))))
+                .map(cluster ->
+                        LeaderHealth.applyTo(leaderDefect, Readiness.of(evaluator(fleet, cluster, report, now))))
                 .toList();
         return FleetReadiness.of(now, clusters, filters.get().unmatchedEntries(fleet));
     }
 
-    private ReadinessEvaluator evaluator(ClusterView cluster, NodesReport report, Instant now) {
-        RecoveryHistory history = readModel.state().recoveries();
+    private ReadinessEvaluator evaluator(FleetView view, ClusterView cluster, NodesReport report, Instant now) {
+        RecoveryHistory history = view.state().recoveries();
         return new ReadinessEvaluator(
                 rules.apply(cluster),
                 new ReadinessEvaluator.ClusterSnapshot(
@@ -234,7 +237,7 @@ public final class LiveReadiness implements ReadinessQueries {
                         leader(),
                         now,
                         report),
-                (topology, failedServer) -> GroupMembers.addTo(topology, failedServer, readModel.view()));
+                (topology, failedServer) -> GroupMembers.addTo(topology, failedServer, view));
     }
 
     private ServiceHealth health() {

@@ -66,6 +66,9 @@ public final class TestFleet {
     /** A findings report reads the nodes' report once, and once more for each failover that it plans. */
     final AtomicInteger nodesReportCount = new AtomicInteger();
 
+    /** Lets a test change the fleet while a report is being computed. */
+    volatile Runnable onNodesReport = () -> {};
+
     private volatile RecoveryPolicy policy = ReadinessFixtures.RECOVER_ALL;
     volatile ServiceHealth health = ServiceHealth.SINGLE;
     volatile FindingSettings settings = FindingSettings.DEFAULTS;
@@ -88,6 +91,7 @@ public final class TestFleet {
                 () -> ConfiguredFilters.NONE,
                 () -> {
                     nodesReportCount.incrementAndGet();
+                    onNodesReport.run();
                     return NodesReport.NONE;
                 },
                 clock);

@@ -65,8 +65,12 @@ public interface ReadinessQueries {
         return NodesReport.NONE;
     }
 
-    /** Evaluates the cluster's real and simulated failures. Empty on a node that monitors no servers. */
-    default Optional<ReadinessEvaluator> evaluator(ClusterView cluster) {
+    /**
+     * Evaluates the cluster's real and simulated failures. Empty on a node that monitors no servers.
+     *
+     * @param view the view that has the cluster; with a later one, a failover that has ended since would seem to block itself
+     */
+    default Optional<ReadinessEvaluator> evaluator(FleetView view, ClusterView cluster) {
         return Optional.empty();
     }
 
