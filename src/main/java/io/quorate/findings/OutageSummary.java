@@ -36,6 +36,9 @@ final class OutageSummary {
     /** Failures belong to one outage if each follows the previous one within this time. */
     private static final Duration MAX_GAP = Duration.ofMinutes(1);
 
+    /** How long probes may take to confirm a failure, even a hang, or to show the result of a failover. */
+    private static final Duration MAX_EVIDENCE_DELAY = Duration.ofSeconds(15);
+
     private static final Duration MAX_RECOVERY_AGE = Duration.ofHours(1);
     private static final int MAX_NAMES = 5;
 
@@ -44,6 +47,7 @@ final class OutageSummary {
         CLOSED,
         REPLACED,
         FAILING_OVER,
+        BEING_CHECKED,
         NEEDS_PERSON
     }
 
@@ -63,25 +67,27 @@ final class OutageSummary {
                 .sorted()
                 .toList();
         long failingOver = count(failures, Progress.FAILING_OVER);
-        long replaced = failures.size() - failingOver - needPerson.size();
+        long beingChecked = count(failures, Progress.BEING_CHECKED);
+        long replaced = failures.size() - failingOver - beingChecked - needPerson.size();
         String message =
                 failures.size() + " clusters lost their primary together" + describeDataCenters(view, failures) + "; "
-                        + replaced + " replaced, " + failingOver + " failing over, " + needPerson.size()
+                        + replaced + " replaced, " + failingOver + " failing over, "
+                        + (beingChecked == 0 ? "" : beingChecked + " being checked, ") + needPerson.size()
                         + " in need of a person"
                         + (needPerson.isEmpty() ? "" : " (" + abbreviate(needPerson) + ")") + ".";
         return Optional.of(DraftFinding.of(
                         FindingCode.LARGE_OUTAGE,
                         message,
-                        Actions.instruction(Kind.NONE, advice(needPerson, failingOver)))
+                        Actions.instruction(Kind.NONE, advice(needPerson, failingOver + beingChecked)))
                 .withSeverity(replaced < failures.size() ? FindingSeverity.CRITICAL : FindingSeverity.WARNING)
                 .withSince(Optional.of(failures.get(0).at())));
     }
 
-    private static String advice(List<String> needPerson, long failingOver) {
+    private static String advice(List<String> needPerson, long inProgress) {
         if (!needPerson.isEmpty()) {
             return "Begin with the named clusters; their own findings say what to do.";
         }
-        return failingOver > 0 ? "Wait for the failovers to end." : "Review the failovers, then acknowledge them.";
+        return inProgress > 0 ? "Wait for the failovers to end." : "Review the failovers, then acknowledge them.";
     }
 
     /** The latest failure of each cluster whose primary is down or was recently replaced, oldest first. */
@@ -92,7 +98,7 @@ final class OutageSummary {
             for (Finding finding : cluster.findings()) {
                 if (!finding.isSilenced() && finding.stopsWrites()) {
                     clustersWithoutWrites.add(cluster.alias());
-                    asFailure(cluster, finding).ifPresent(failure -> down.put(failure.primary(), failure));
+                    asFailure(cluster, finding, now).ifPresent(failure -> down.put(failure.primary(), failure));
                 }
             }
         }
@@ -115,17 +121,20 @@ final class OutageSummary {
                 .toList();
     }
 
-    private static Optional<Failure> asFailure(ClusterFindings cluster, Finding finding) {
-        boolean isFailingOver = finding.is(FindingCode.FAILOVER_RUNNING);
-        return finding.server()
-                .filter(server -> isFailingOver
-                        || finding.is(FindingCode.FAILOVER_BLOCKED)
-                        || finding.is(FindingCode.PRIMARY_UNREACHABLE))
-                .map(primary -> new Failure(
-                        primary,
-                        cluster.alias(),
-                        finding.since(),
-                        isFailingOver ? Progress.FAILING_OVER : Progress.NEEDS_PERSON));
+    private static Optional<Failure> asFailure(ClusterFindings cluster, Finding finding, Instant now) {
+        Progress progress;
+        if (finding.is(FindingCode.FAILOVER_RUNNING)) {
+            progress = Progress.FAILING_OVER;
+        } else if (finding.is(FindingCode.FAILOVER_BLOCKED)) {
+            progress = Progress.NEEDS_PERSON;
+        } else if (finding.is(FindingCode.PRIMARY_UNREACHABLE)) {
+            progress = now.isBefore(finding.since().plus(MAX_EVIDENCE_DELAY))
+                    ? Progress.BEING_CHECKED
+                    : Progress.NEEDS_PERSON;
+        } else {
+            return Optional.empty();
+        }
+        return finding.server().map(primary -> new Failure(primary, cluster.alias(), finding.since(), progress));
     }
 
     private static Failure asFailure(
@@ -141,13 +150,25 @@ final class OutageSummary {
         if (recovery.isRunning()) {
             progress = Progress.FAILING_OVER;
         } else if (clustersWithoutWrites.contains(cluster)) {
-            progress = Progress.NEEDS_PERSON;
+            progress = isSuccessful && awaitsProbeOfSuccessor(view, recovery, now)
+                    ? Progress.BEING_CHECKED
+                    : Progress.NEEDS_PERSON;
         } else if (!recovery.mayBlockAt(now)) {
             progress = Progress.CLOSED;
         } else {
             progress = isSuccessful ? Progress.REPLACED : Progress.NEEDS_PERSON;
         }
         return new Failure(recovery.failure().key(), cluster, recovery.startedAt(), progress);
+    }
+
+    private static boolean awaitsProbeOfSuccessor(FleetView view, RecoveryRecord recovery, Instant now) {
+        Instant end = recovery.ended().orElse(now);
+        return now.isBefore(end.plus(MAX_EVIDENCE_DELAY))
+                && recovery.successor()
+                        .flatMap(view::member)
+                        .flatMap(successor -> successor.observation().lastChecked())
+                        .filter(end::isAfter)
+                        .isPresent();
     }
 
     /** Leaves out isolated failures, and the outages whose failures are all closed. */

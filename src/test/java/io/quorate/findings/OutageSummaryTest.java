@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.Topologies;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -24,7 +25,7 @@ class OutageSummaryTest {
                 .findFirst();
     }
 
-    /** All failures, those of each data center, and then the replaced, the running and those that need a person. */
+    /** All failures, those of each data center, and then the replaced, the running, any that are being checked, and those that need a person. */
     private List<Integer> counts() {
         return Pattern.compile("\\b\\d+(?= )")
                 .matcher(summary().orElseThrow().message())
@@ -61,12 +62,47 @@ class OutageSummaryTest {
         IntStream.range(0, 5).forEach(this::replace);
         assertThat(summary().orElseThrow().severity()).isEqualTo(FindingSeverity.WARNING);
 
+        fleet.advance(Duration.ofSeconds(3));
         fleet.observe("r2 primary read-only\n+ s2 read-only");
         assertThat(counts()).containsExactly(5, 5, 4, 0, 1);
 
         fleet.observe("r2 primary writable\n+ s2 read-only");
         fleet.acknowledgeAll();
         assertThat(summary()).isEmpty();
+    }
+
+    @Test
+    void aFailoverThatEndsDuringTheReportIsNotBlocked() {
+        IntStream.range(0, 5).forEach(number -> fleet.losePrimary(number, "east"));
+        fleet.onNodesReport = () -> {
+            fleet.onNodesReport = () -> {};
+            replace(0);
+        };
+
+        assertThat(counts()).containsExactly(5, 5, 0, 5, 0);
+        assertThat(counts()).containsExactly(5, 5, 1, 4, 0);
+    }
+
+    @Test
+    void anUnconfirmedFailureNeedsAPersonOnlyIfItLasts() {
+        IntStream.range(0, 4).forEach(this::replace);
+        fleet.observe("p4 primary refused failing=1s dc=east\n+ r4 read-only");
+        assertThat(counts()).containsExactly(5, 5, 4, 0, 1, 0);
+        assertThat(summary().orElseThrow().severity()).isEqualTo(FindingSeverity.CRITICAL);
+
+        fleet.advance(Duration.ofSeconds(15));
+        assertThat(counts()).containsExactly(5, 5, 4, 0, 1);
+    }
+
+    @Test
+    void aProbeFromBeforeThePromotionNeedsAPersonOnlyIfNoOtherFollows() {
+        IntStream.range(0, 5).forEach(this::replace);
+        fleet.observe(Topologies.parse(
+                "r2 primary read-only\n+ s2 read-only", fleet.now().minusSeconds(1)));
+        assertThat(counts()).containsExactly(5, 5, 4, 0, 1, 0);
+
+        fleet.advance(Duration.ofSeconds(15));
+        assertThat(counts()).containsExactly(5, 5, 4, 0, 1);
     }
 
     @Test
