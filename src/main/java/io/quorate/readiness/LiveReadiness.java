@@ -202,7 +202,7 @@ public final class LiveReadiness implements ReadinessQueries {
         if (validAnswer.isPresent()) {
             return withLastDrills(validAnswer.get().answer(), fleet).withNodes(health);
         }
-        ReplicatedState state = readModel.state();
+        ReplicatedState state = fleet.state();
         Leadership leadership = readModel.leadership();
         FleetReadiness answer = compute(fleet, leaderDefect, now);
         Instant finishedAt = clock.instant();

@@ -18,6 +18,7 @@ import io.quorate.recovery.plan.readiness.IsolationFencing;
 import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.recovery.plan.readiness.Warning;
 import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.RecoveryChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,19 @@ class LiveReadinessTest {
         log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("recoverPrimary", "false"))));
         liveReadiness.readiness(readModel.view());
         assertThat(evaluations).hasValue(2 * evaluationsPerRun);
+    }
+
+    @Test
+    void theAnswerForAnOutdatedViewIsNotReused() {
+        publishUnanalyzed(readModel, Topologies.parse("db1 primary\n+ db2"));
+        var outdatedView = readModel.view();
+        log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        liveReadiness.readiness(outdatedView);
+        evaluations.set(0);
+
+        liveReadiness.readiness(readModel.view());
+
+        assertThat(evaluations).hasPositiveValue();
     }
 
     @Test
