@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Compares each new replicated state with the previous state, and emits events for new detections, recovery progress
@@ -40,7 +41,8 @@ final class HistoryEvents {
         long firstNewId = before.nextId();
         newEntries(after.detections(), d -> d.id() >= firstNewId)
                 .forEach(d -> listener.accept(new FleetEvent.FailureDetected(d)));
-        newEntries(after.recoveries(), r -> r.id() >= before.nextRecoveryId()).stream()
+        List<RecoveryRecord> newRecoveries = newEntries(after.recoveries(), r -> r.id() >= before.nextRecoveryId());
+        newRecoveries.stream()
                 .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryStarted(r)));
         newEntries(after.steps(), step -> step.id() >= firstNewId)
@@ -50,16 +52,9 @@ final class HistoryEvents {
         if (Identity.isSameObject(before.recoveries(), after.recoveries())) {
             return;
         }
-        after.recoveries().stream()
-                .filter(r -> !r.isRunning() && wasRunningOrIsNew(before, r))
-                .filter(r -> !r.isImported())
+        Stream.concat(before.running().stream().flatMap(r -> after.recovery(r.uid()).stream()), newRecoveries.stream())
+                .filter(r -> !r.isRunning() && !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
-    }
-
-    private static boolean wasRunningOrIsNew(RecoveryHistory before, RecoveryRecord recovery) {
-        return before.recovery(recovery.uid()).map(RecoveryRecord::isRunning).orElse(true)
-                && (recovery.id() >= before.nextRecoveryId()
-                        || before.recovery(recovery.uid()).isPresent());
     }
 
     private static <T> List<T> newEntries(List<T> entries, Predicate<T> isNew) {

@@ -32,7 +32,7 @@ public record FleetState(
     public FleetState {
         known = PersistentCollections.set(known);
         forgotten = PersistentCollections.map(forgotten);
-        lastKnown = lastKnown == null ? TreePMap.empty() : PersistentCollections.map(lastKnown);
+        lastKnown = TrackedMap.of(lastKnown == null ? TreePMap.empty() : lastKnown);
     }
 
     /** Whether the server was forgotten and may not be rediscovered yet. */
@@ -59,17 +59,16 @@ public record FleetState(
 
     FleetState withForgotten(Collection<InstanceKey> keys, Instant until) {
         TreePMap<InstanceKey, Instant> updatedForgotten = PersistentCollections.map(forgotten);
+        TrackedMap<InstanceKey, LastKnownServer> updatedLastKnown = TrackedMap.of(lastKnown);
         for (InstanceKey key : keys) {
+            updatedLastKnown = updatedLastKnown.minus(key);
             updatedForgotten = updatedForgotten.plus(key, until);
         }
-        return new FleetState(
-                PersistentCollections.set(known).minusAll(keys),
-                updatedForgotten,
-                PersistentCollections.map(lastKnown).minusAll(keys));
+        return new FleetState(PersistentCollections.set(known).minusAll(keys), updatedForgotten, updatedLastKnown);
     }
 
     FleetState withLastKnown(Collection<LastKnownServer> servers) {
-        TreePMap<InstanceKey, LastKnownServer> updatedLastKnown = PersistentCollections.map(lastKnown);
+        TrackedMap<InstanceKey, LastKnownServer> updatedLastKnown = TrackedMap.of(lastKnown);
         for (LastKnownServer server : servers) {
             if (known.contains(server.key())) {
                 updatedLastKnown = updatedLastKnown.plus(server.key(), server);

@@ -1,15 +1,12 @@
 package io.quorate.statemachine;
 
-import java.util.AbstractMap;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
@@ -19,15 +16,15 @@ import org.pcollections.TreePSet;
  * An immutable sorted map that also finds values by other keys, such as the servers that they refer to. Stored and
  * compared as a plain map.
  */
-@SuppressWarnings(
-        "JdkObsolete") // SortedMap is required, because the stored records declare their components with that type.
-final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
-    private final TreePMap<K, V> entries;
+@SuppressWarnings("JdkObsolete") // The stored records declare their components as SortedMap.
+final class IndexedMap<K extends Comparable<? super K>, V> extends TrackedMap<K, V> {
+
     private final PMap<Object, TreePSet<K>> index;
     private final Function<V, Collection<?>> indexKeys;
 
-    private IndexedMap(TreePMap<K, V> entries, PMap<Object, TreePSet<K>> index, Function<V, Collection<?>> indexKeys) {
-        this.entries = entries;
+    private IndexedMap(
+            TrackedMap<K, V> entries, PMap<Object, TreePSet<K>> index, Function<V, Collection<?>> indexKeys) {
+        super(entries);
         this.index = index;
         this.indexKeys = indexKeys;
     }
@@ -38,7 +35,8 @@ final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K
         if (map instanceof IndexedMap<K, V> indexed) {
             return indexed;
         }
-        IndexedMap<K, V> result = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), indexKeys);
+        IndexedMap<K, V> result =
+                new IndexedMap<>(TrackedMap.of(TreePMap.<K, V>empty()), HashTreePMap.empty(), indexKeys);
         for (Map.Entry<K, V> entry : map.entrySet()) {
             result = result.plus(entry.getKey(), entry.getValue());
         }
@@ -53,25 +51,31 @@ final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K
 
     /** The values that have this index key, in key order. */
     Stream<V> find(Object indexKey) {
-        return findKeys(indexKey).map(entries::get);
+        return findKeys(indexKey).map(key -> Objects.requireNonNull(get(key)));
     }
 
+    @Override
     IndexedMap<K, V> plus(K key, V value) {
+        V previous = get(key);
+        if (previous != null && List.copyOf(indexKeys.apply(previous)).equals(List.copyOf(indexKeys.apply(value)))) {
+            return new IndexedMap<>(super.plus(key, value), index, indexKeys);
+        }
         PMap<Object, TreePSet<K>> updatedIndex = indexWithout(key);
         for (Object indexKey : indexKeys.apply(value)) {
             updatedIndex = updatedIndex.plus(
                     indexKey,
                     updatedIndex.getOrDefault(indexKey, TreePSet.empty()).plus(key));
         }
-        return new IndexedMap<>(entries.plus(key, value), updatedIndex, indexKeys);
+        return new IndexedMap<>(super.plus(key, value), updatedIndex, indexKeys);
     }
 
+    @Override
     IndexedMap<K, V> minus(K key) {
-        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), indexKeys) : this;
+        return containsKey(key) ? new IndexedMap<>(super.minus(key), indexWithout(key), indexKeys) : this;
     }
 
     private PMap<Object, TreePSet<K>> indexWithout(K key) {
-        V value = entries.get(key);
+        V value = get(key);
         PMap<Object, TreePSet<K>> updatedIndex = index;
         for (Object indexKey : value == null ? List.of() : indexKeys.apply(value)) {
             TreePSet<K> remainingKeys =
@@ -80,55 +84,5 @@ final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K
                     remainingKeys.isEmpty() ? updatedIndex.minus(indexKey) : updatedIndex.plus(indexKey, remainingKeys);
         }
         return updatedIndex;
-    }
-
-    @Override
-    public @Nullable V get(Object key) {
-        return entries.get(key);
-    }
-
-    @Override
-    public boolean containsKey(Object key) {
-        return entries.containsKey(key);
-    }
-
-    @Override
-    public int size() {
-        return entries.size();
-    }
-
-    @Override
-    public Set<Map.Entry<K, V>> entrySet() {
-        return entries.entrySet();
-    }
-
-    @Override
-    public Comparator<? super K> comparator() {
-        return entries.comparator();
-    }
-
-    @Override
-    public SortedMap<K, V> subMap(K from, K to) {
-        return entries.subMap(from, to);
-    }
-
-    @Override
-    public SortedMap<K, V> headMap(K to) {
-        return entries.headMap(to);
-    }
-
-    @Override
-    public SortedMap<K, V> tailMap(K from) {
-        return entries.tailMap(from);
-    }
-
-    @Override
-    public K firstKey() {
-        return entries.firstKey();
-    }
-
-    @Override
-    public K lastKey() {
-        return entries.lastKey();
     }
 }

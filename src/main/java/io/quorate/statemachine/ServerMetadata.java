@@ -53,28 +53,34 @@ public record ServerMetadata(
             TreePMap.empty());
 
     public ServerMetadata {
-        downtimes = PersistentCollections.map(downtimes);
-        maintenances = PersistentCollections.map(maintenances);
-        candidates = PersistentCollections.map(candidates);
-        tags = PersistentCollections.map(tags);
+        downtimes = TrackedMap.of(downtimes);
+        maintenances = TrackedMap.of(maintenances);
+        candidates = TrackedMap.of(candidates);
+        tags = TrackedMap.of(tags);
         hostnameOverrides = PersistentCollections.map(hostnameOverrides);
         aliasOverrides = PersistentCollections.map(aliasOverrides);
         permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
     }
 
     static <K, V> SortedMap<K, V> plus(SortedMap<K, V> map, K key, V value) {
-        return PersistentCollections.map(map).plus(key, value);
+        return map instanceof TrackedMap<K, V> tracked
+                ? tracked.plus(key, value)
+                : PersistentCollections.map(map).plus(key, value);
     }
 
     static <K, V> SortedMap<K, V> minus(SortedMap<K, V> map, K key) {
-        return PersistentCollections.map(map).minus(key);
+        return map instanceof TrackedMap<K, V> tracked
+                ? tracked.minus(key)
+                : PersistentCollections.map(map).minus(key);
     }
 
     /** The metadata of one server, as annotations for a topology. */
     Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
+        SortedMap<String, String> serverTags = tags.get(key);
+        Downtime downtime = downtimes.get(key);
         if (clusterDowntime.isEmpty()
-                && !tags.containsKey(key)
-                && !downtimes.containsKey(key)
+                && serverTags == null
+                && downtime == null
                 && !maintenances.containsKey(key)
                 && !candidates.containsKey(key)
                 && !permanentRules.containsKey(key)
@@ -82,13 +88,13 @@ public record ServerMetadata(
             return Annotations.NONE;
         }
         return new Annotations(
-                Optional.ofNullable(downtimes.get(key)),
+                Optional.ofNullable(downtime),
                 clusterDowntime,
                 Optional.ofNullable(maintenances.get(key)),
                 Optional.ofNullable(candidates.get(key))
                         .map(Candidate::rule)
                         .or(() -> Optional.ofNullable(permanentRules.get(key))),
-                tags.getOrDefault(key, TreePMap.empty()),
+                serverTags == null ? TreePMap.empty() : serverTags,
                 hostnameOverrides.getOrDefault(key, ""));
     }
 
