@@ -1,7 +1,6 @@
 package io.quorate.statemachine;
 
 import java.util.List;
-import java.util.Map;
 
 /**
  * Finds the keys in the key-value store that hold a cluster's primary, but are named after a former alias or a former
@@ -20,9 +19,7 @@ public final class FormerAliasKeys {
      * @param alias the cluster's current alias
      */
     public static List<String> find(ReplicatedState state, String prefix, String primary, String alias) {
-        return state.keyValues().withPrefix(prefix).entrySet().stream()
-                .filter(entry -> entry.getValue().value().equals(primary))
-                .map(Map.Entry::getKey)
+        return state.keyValues().keysWithValue(prefix, primary).stream()
                 .filter(key -> isUnusedAlias(key.substring(prefix.length()), alias, state.clusters()))
                 .toList();
     }

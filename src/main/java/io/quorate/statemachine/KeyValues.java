@@ -28,7 +28,8 @@ public final class KeyValues {
     /** Holds the ID by which external stores recognize this store. Only Quorate writes it. */
     public static final String STORE_ID_KEY = "quorate/series";
 
-    public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, 0, RecentWrites.startingAfter(0));
+    public static final KeyValues EMPTY =
+            new KeyValues(TreePMap.empty(), AddressIndex.EMPTY, 0, 0, RecentWrites.startingAfter(0));
 
     /**
      * A stored value.
@@ -38,12 +39,19 @@ public final class KeyValues {
     public record Entry(String value, long version) {}
 
     private final TreePMap<String, Entry> entries;
+    private final AddressIndex addresses;
     private final long revision;
     private final long bytes;
     private final RecentWrites recent;
 
-    private KeyValues(TreePMap<String, Entry> entries, long revision, long bytes, RecentWrites recentWrites) {
+    private KeyValues(
+            TreePMap<String, Entry> entries,
+            AddressIndex addresses,
+            long revision,
+            long bytes,
+            RecentWrites recentWrites) {
         this.entries = entries;
+        this.addresses = addresses;
         this.revision = revision;
         this.bytes = bytes;
         this.recent = recentWrites;
@@ -51,10 +59,14 @@ public final class KeyValues {
 
     /** Restores a store from its entries, without any recent writes. */
     public static KeyValues of(SortedMap<String, Entry> entries, long revision) {
-        long bytes = entries.entrySet().stream()
-                .mapToLong(entry -> bytesOf(entry.getKey(), entry.getValue()))
-                .sum();
-        return new KeyValues(PersistentCollections.map(entries), revision, bytes, RecentWrites.startingAfter(revision));
+        long bytes = 0;
+        AddressIndex addresses = AddressIndex.EMPTY;
+        for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+            bytes += bytesOf(entry.getKey(), entry.getValue());
+            addresses = addresses.plus(entry.getKey(), entry.getValue().value());
+        }
+        return new KeyValues(
+                PersistentCollections.map(entries), addresses, revision, bytes, RecentWrites.startingAfter(revision));
     }
 
     /** Why a key cannot be stored; empty when it can. */
@@ -134,6 +146,16 @@ public final class KeyValues {
         return end.isEmpty() ? tailEntries : tailEntries.headMap(end, false);
     }
 
+    /** The keys with this prefix and this value, in order. Needs no scan if the value is a server's address. */
+    List<String> keysWithValue(String prefix, String value) {
+        return AddressIndex.covers(value)
+                ? addresses.find(prefix, value)
+                : withPrefix(prefix).entrySet().stream()
+                        .filter(entry -> entry.getValue().value().equals(value))
+                        .map(Map.Entry::getKey)
+                        .toList();
+    }
+
     /** The lowest string above all strings with this prefix; empty if there is none. */
     private static String prefixEnd(String prefix) {
         int last = prefix.length() - 1;
@@ -163,19 +185,30 @@ public final class KeyValues {
         long nextRevision = revision + 1;
         TreePMap<String, Entry> updatedEntries = entries;
         RecentWrites writes = recent;
-        long newBytes = bytes + byteGrowth(puts);
+        AddressIndex updatedAddresses = addresses;
+        long newBytes = bytes;
         for (Map.Entry<String, String> put : puts.entrySet()) {
+            Entry replaced = entries.get(put.getKey());
+            newBytes += Footprint.ofPair(put.getKey(), put.getValue()) - bytesOf(put.getKey(), replaced);
+            if (replaced != null) {
+                updatedAddresses = updatedAddresses.minus(put.getKey(), replaced.value());
+            }
+            updatedAddresses = updatedAddresses.plus(put.getKey(), put.getValue());
             updatedEntries = updatedEntries.plus(put.getKey(), new Entry(put.getValue(), nextRevision));
             writes = writes.plus(new KeyWrite(nextRevision, put.getKey(), Optional.of(put.getValue())));
         }
         for (String key : deletes) {
-            if (updatedEntries.containsKey(key)) {
-                newBytes -= bytesOf(key, updatedEntries.get(key));
+            Entry deleted = updatedEntries.get(key);
+            if (deleted != null) {
+                newBytes -= bytesOf(key, deleted);
+                updatedAddresses = updatedAddresses.minus(key, deleted.value());
                 updatedEntries = updatedEntries.minus(key);
                 writes = writes.plus(new KeyWrite(nextRevision, key, Optional.empty()));
             }
         }
-        return writes == recent ? this : new KeyValues(updatedEntries, nextRevision, newBytes, writes);
+        return writes == recent
+                ? this
+                : new KeyValues(updatedEntries, updatedAddresses, nextRevision, newBytes, writes);
     }
 
     @Override

@@ -194,4 +194,28 @@ class KeyValuesTest {
     private static Condition hasValue(String key, String value) {
         return new Condition(key, Optional.empty(), Optional.of(value));
     }
+
+    @Test
+    void findsTheKeysOfAValueAfterAnyWritesAndAfterARestore() {
+        List<String> keys = List.of("a", "m/", "m/a", "m/b", "m/b/port", "z");
+        List<String> values = List.of("db1:3306", "db1:33060", "::1:3306", "3306", "");
+        Random random = new Random(1);
+        KeyValues written = KeyValues.EMPTY;
+        for (int i = 0; i < 500; i++) {
+            written = written.withWrites(
+                    new TreeMap<>(
+                            Map.of(keys.get(random.nextInt(keys.size())), values.get(random.nextInt(values.size())))),
+                    List.of(keys.get(random.nextInt(keys.size()))));
+            KeyValues restored = KeyValues.of(written.entries(), written.revision());
+
+            assertThat(written.bytes()).isEqualTo(restored.bytes());
+            for (String value : values) {
+                List<String> expected = keys.stream()
+                        .filter(key -> key.startsWith("m/") && restored.get(key).equals(Optional.of(value)))
+                        .toList();
+                assertThat(written.keysWithValue("m/", value)).isEqualTo(expected);
+                assertThat(restored.keysWithValue("m/", value)).isEqualTo(expected);
+            }
+        }
+    }
 }
