@@ -35,11 +35,12 @@ import java.util.stream.Collectors;
 /** The replicated log on Raft. {@link Leadership#epoch} is the Raft term. */
 public final class RaftLog implements ReplicatedLog, NodeCluster {
 
+    private final ReplicatedStateMachine machine = new ReplicatedStateMachine();
     private final RaftNode<ReplicatedState> node;
     private final ProposalPipeline pipeline;
 
     public RaftLog(RaftNodeSettings settings, StoreQuota quota) {
-        this.node = new RaftNode<>(settings.withCapabilities(Capabilities.labels(quota)), new ReplicatedStateMachine());
+        this.node = new RaftNode<>(settings.withCapabilities(Capabilities.labels(quota)), machine);
         this.pipeline =
                 new ProposalPipeline(this, this::commit, () -> capabilities().quota(quota), RaftLog::now);
     }
@@ -88,10 +89,11 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
                     + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
         }
-        return translateFailures(
-                state().recoveries().isLargeOutage(now())
-                        ? node.proposeInGroup(validatedChange.encoded(), request)
-                        : node.propose(validatedChange.encoded(), request));
+        CompletableFuture<Bytes> proposal = state().recoveries().isLargeOutage(now())
+                ? node.proposeInGroup(validatedChange.encoded(), request)
+                : node.propose(validatedChange.encoded(), request);
+        machine.keepDecoded(validatedChange, proposal);
+        return translateFailures(proposal);
     }
 
     private static Instant now() {

@@ -11,9 +11,24 @@ import io.quorate.statemachine.Transition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Adapts {@link Change} and {@link ReplicatedState} to Raft's byte-oriented state machine interface. */
 public final class ReplicatedStateMachine implements StateMachine<ReplicatedState> {
+
+    /** This node's proposals in flight, by their encoding. Their validation has decoded them already. */
+    private final Map<Bytes, Change> proposedChanges = new ConcurrentHashMap<>();
+
+    /** Until the proposal completes, applying its change does not decode that change again. Thread-safe. */
+    void keepDecoded(ValidatedChange validated, CompletionStage<?> proposal) {
+        // Decoding a key-value change is as cheap as looking it up.
+        if (!(validated.change() instanceof KeyValueChange)) {
+            proposedChanges.put(validated.encoded(), validated.change());
+            proposal.whenComplete((result, failure) -> proposedChanges.remove(validated.encoded()));
+        }
+    }
 
     @Override
     public ReplicatedState empty() {
@@ -22,7 +37,8 @@ public final class ReplicatedStateMachine implements StateMachine<ReplicatedStat
 
     @Override
     public Applied<ReplicatedState> apply(ReplicatedState state, Bytes command, long index, long stampMillis) {
-        Change change = StateCodec.decodeChange(command.unsafeArray());
+        Change proposed = proposedChanges.isEmpty() ? null : proposedChanges.get(command);
+        Change change = proposed != null ? proposed : StateCodec.decodeChange(command.unsafeArray());
         Transition transition = change.applyTo(state);
         return new Applied<>(
                 transition.state(),
