@@ -57,9 +57,13 @@ final class PooledInput extends InputStream {
         return count;
     }
 
+    /**
+     * Counts only the buffered bytes, as a TLS stream does. The driver asks before each command, and asking the socket
+     * would take a system call.
+     */
     @Override
-    public synchronized int available() throws IOException {
-        return limit - position + source.available();
+    public synchronized int available() {
+        return limit - position;
     }
 
     @Override

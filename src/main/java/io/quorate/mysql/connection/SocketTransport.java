@@ -66,12 +66,12 @@ final class SocketTransport {
     private TimedSocket connect(InetAddress address) throws IOException {
         TimedSocket newSocket = new TimedSocket();
         setSocket(newSocket);
-        newSocket.channel.socket().setTcpNoDelay(true);
-        newSocket.channel.socket().setKeepAlive(true);
         if (bindAddress.isPresent() && bindAddress.get().getAddress().length == address.getAddress().length) {
             newSocket.bind(new InetSocketAddress(bindAddress.get(), 0));
         }
         newSocket.connect(new InetSocketAddress(address, port), connectTimeoutMillis);
+        newSocket.channel.socket().setTcpNoDelay(true);
+        newSocket.channel.socket().setKeepAlive(true);
         return newSocket;
     }
 

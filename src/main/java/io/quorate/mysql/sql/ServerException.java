@@ -13,7 +13,8 @@ public final class ServerException extends Exception {
 
     /** @param errorNumber the server's error number; 0 when the error is not the server's */
     public ServerException(ProbeFailure failure, int errorNumber, Throwable cause) {
-        super(failure.message(), cause);
+        // The cause has the stack trace. Each ping of a dead server would fill in a second one.
+        super(failure.message(), cause, /* enableSuppression= */ true, /* writableStackTrace= */ false);
         this.failure = failure;
         this.errorNumber = errorNumber;
     }
