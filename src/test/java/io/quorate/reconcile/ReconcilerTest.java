@@ -106,6 +106,21 @@ class ReconcilerTest {
         assertThat(clusterLookups).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"-5, 0", "5, 1"})
+    void checksForAManualSwitchBackOnlyIfTheSuccessorWasProbedAfterTheFailover(int seconds, int checks) {
+        start("db2 primary\ndb1 refused");
+        new PastRecoveries(log).addCompleted("db1", "db2");
+
+        reconciler.observe(Topologies.parse("db1 primary refused\n+ db2 io-error", Topologies.NOW.plusSeconds(seconds))
+                .member(DB2)
+                .orElseThrow()
+                .observation());
+
+        assertThat(tasks.startedTaskCount).isEqualTo(checks);
+        assertThat(log.state().recoveries().serverStatuses().isFenced(DB1)).isTrue();
+    }
+
     @Test
     void observeOnlyModeChangesNeitherServersNorTheRaftLog() {
         settings = new Reconciler.Settings(Reconcilers.ONE_DAY, /* isObserveOnly= */ true, Integer.MAX_VALUE);

@@ -150,10 +150,21 @@ public final class FenceRules {
     private Optional<ServerRepair> releaseIfPrimaryAgain() {
         return status.state() != State.REPLACING
                         && !isRecoveryRunning()
+                        && !isPrimaryLastProbedBeforeFailover()
                         && evidence.isPrimaryAgain(
                                 facts.policy(status).promotion().appliesMySqlPromotion())
                 ? Optional.of(new ServerRepair.ReleasePrimary(status))
                 : Optional.empty();
+    }
+
+    /** Such a probe still shows the successor as a replica of this server. */
+    private boolean isPrimaryLastProbedBeforeFailover() {
+        return !status.primary().equals(status.key())
+                && Optional.ofNullable(facts.observations().get(status.primary()))
+                        .flatMap(Observation::lastSeen)
+                        .flatMap(seenAt ->
+                                facts.state().recoveries().failoverStart(status).filter(seenAt::isBefore))
+                        .isPresent();
     }
 
     private Optional<ServerRepair> statusChange(Event event, String messageSuffix) {
