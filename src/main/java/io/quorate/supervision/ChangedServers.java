@@ -1,14 +1,18 @@
 package io.quorate.supervision;
 
+import io.quorate.concurrent.Mailbox;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.probing.Probers;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.MapDifference;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.ReplicatedState;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -16,21 +20,62 @@ import java.util.TreeSet;
 
 /**
  * Finds the servers that took part in an operation or recovery that has just ended, that have just become a primary,
- * or whose commits now have fewer acknowledging replicas. Every node probes them immediately, so that all nodes soon show the same topology.
+ * or whose commits now have fewer acknowledging replicas. Every node probes them, so that all nodes soon show the same topology.
  */
 final class ChangedServers {
 
-    private ChangedServers() {}
+    private static final Duration NEW_PRIMARY_PROBE_DELAY = Duration.ofSeconds(1);
+
+    private final Probers probers;
+    private final Mailbox mailbox;
+    private final Set<InstanceKey> postponedProbes = new HashSet<>();
+
+    ChangedServers(Probers probers, Mailbox mailbox) {
+        this.probers = probers;
+        this.mailbox = mailbox;
+    }
+
+    /** Requests the probes. Only the mailbox's tasks may call this. */
+    void probe(ReplicatedState before, ReplicatedState after, Instant now) {
+        Set<InstanceKey> dueServers = new TreeSet<>();
+        for (InstanceKey server : between(before, after)) {
+            if (!isAwaitingReplicasInLargeOutage(server, after, now)) {
+                postponedProbes.remove(server);
+                dueServers.add(server);
+            } else if (postponedProbes.add(server)) {
+                mailbox.schedule(server, NEW_PRIMARY_PROBE_DELAY, () -> {
+                    if (postponedProbes.remove(server)) {
+                        probers.probeNow(Set.of(server));
+                    }
+                });
+            }
+        }
+        if (!dueServers.isEmpty()) {
+            probers.probeNow(dueServers);
+        }
+    }
 
     /** The servers to probe because of the changes between two states of the same replicated log. */
     static Set<InstanceKey> between(ReplicatedState before, ReplicatedState after) {
         Set<InstanceKey> keys = new TreeSet<>();
         addServersWhoseMaintenanceEnded(
                 keys, before.metadata().maintenances(), after.metadata().maintenances());
-        addServersOfEndedRecoveries(keys, before.recoveries().recoveries(), after);
+        addServersOfEndedRecoveries(keys, before.recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
         addPrimariesWithFewerAcknowledgers(keys, before, after);
         return keys;
+    }
+
+    /**
+     * Whether the server is a new lossless primary whose failover is still repointing the replicas in a large outage. A
+     * probe now would show that its commits wait, and another one follows as soon as the failover ends.
+     */
+    private static boolean isAwaitingReplicasInLargeOutage(InstanceKey server, ReplicatedState state, Instant now) {
+        return state.recoveries().claiming(server).stream()
+                        .flatMap(recovery -> recovery.intent().stream())
+                        .anyMatch(intent -> intent.successor().equals(Optional.of(server)))
+                && acknowledgerCount(state, server) > 0
+                && state.recoveries().isLargeOutage(now);
     }
 
     private static void addServersWhoseMaintenanceEnded(
@@ -43,10 +88,9 @@ final class ChangedServers {
     }
 
     private static void addServersOfEndedRecoveries(
-            Set<InstanceKey> keys, List<RecoveryRecord> before, ReplicatedState after) {
-        if (hasChanged(before, after.recoveries().recoveries())) {
-            before.stream()
-                    .filter(RecoveryRecord::isRunning)
+            Set<InstanceKey> keys, RecoveryHistory before, ReplicatedState after) {
+        if (hasChanged(before.recoveries(), after.recoveries().recoveries())) {
+            before.running().stream()
                     .flatMap(running -> after.recoveries().recovery(running.uid()).stream())
                     .filter(recovery -> !recovery.isRunning())
                     .forEach(endedRecovery -> addServersOf(endedRecovery, keys));

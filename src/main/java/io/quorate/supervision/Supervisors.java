@@ -76,6 +76,7 @@ public final class Supervisors {
     private final DiscoveryProposer proposer;
     private final MultiSourceViews views;
     private final ClusterRouter router;
+    private final ChangedServers changedServers;
     private final InterruptedRecoveries interruptedRecoveries;
     private final SourceChanges sourceChanges = new SourceChanges();
     private final ErrantCheck errantCheck = new ErrantCheck();
@@ -109,6 +110,7 @@ public final class Supervisors {
         this.probers = services.probers();
         this.clock = services.recovery().clock();
         this.options = options;
+        this.changedServers = new ChangedServers(probers, mailbox);
         this.appliedFilters = options.discovery().get();
         this.proposer = new DiscoveryProposer(log, options.discovery(), clock, mailbox);
         this.views = new MultiSourceViews(() -> log.state().clusters(), this::withErrantGtids);
@@ -318,10 +320,7 @@ public final class Supervisors {
         } else {
             router.allMetadataChanged();
         }
-        Set<InstanceKey> changedServers = ChangedServers.between(before, state);
-        if (!changedServers.isEmpty()) {
-            probers.probeNow(changedServers);
-        }
+        changedServers.probe(before, state, clock.instant());
     }
 
     private void requestMonitoringUpdate(ReplicatedState state) {
