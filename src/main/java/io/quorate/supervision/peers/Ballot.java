@@ -108,6 +108,11 @@ final class Ballot {
         }
     }
 
+    /** Reports no change, because the leader counts the votes right afterwards. */
+    void recordOwnAnswer(String leader, Answer answer, Instant now) {
+        answersByNode.put(leader, new ReceivedAnswer(answer, now));
+    }
+
     Tally countVotes(List<PeerNode> nodes, Set<String> impairedNodes, PeerSettings settings, Instant now) {
         List<Vote> votes = nodes.stream()
                 .map(node -> voteOf(node, impairedNodes.contains(node.id()), settings.voteLifetime(), now))

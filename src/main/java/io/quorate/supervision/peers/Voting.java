@@ -76,7 +76,7 @@ final class Voting implements Agreement {
             ballots.put(failedObservation.key(), ballot);
             requestVotes(ballot, nodes);
         }
-        ballot.recordAnswer(channel.self(), Ballot.Answer.of(failedObservation), clock.instant());
+        ballot.recordOwnAnswer(channel.self(), Ballot.Answer.of(failedObservation), clock.instant());
         return Optional.of(countVotes(ballot, nodes));
     }
 
