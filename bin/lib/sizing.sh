@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Sourced by bin/quorate: chooses the JVM's heap and compiler from the limits of the host, container or systemd unit.
 
-# Sets cores and memory_mb to the lowest limits that apply to this process; 0 if unknown. Sets host_memory_mb too.
+# Sets cores and memory_mb to the lowest limits that apply to this process; 0 if unknown.
+# Also sets host_memory_mb, and huge_pages to the kernel's setting for transparent huge pages.
 #   read_limits ROOT   ROOT is the folder that holds proc and sys
 read_limits() {
   local root=$1 controllers group folder quota period bytes kilobytes
@@ -9,6 +10,7 @@ read_limits() {
   { read -r _ kilobytes _ <"$root/proc/meminfo"; } 2>/dev/null || kilobytes=0
   host_memory_mb=$((kilobytes / 1024))
   memory_mb=$host_memory_mb
+  { read -r huge_pages <"$root/sys/kernel/mm/transparent_hugepage/enabled"; } 2>/dev/null || huge_pages=''
   [ -r "$root/proc/self/cgroup" ] || return 0
   while IFS=: read -r _ controllers group; do
     # A parent's limit applies too. In a container, only the top folder may exist.
@@ -46,6 +48,10 @@ add_sizing_options() {
     options+=(-Xms176m)
   else
     options+=(-Xms48m)
+  fi
+  # In this mode, the kernel gives huge pages only to programs that ask for them.
+  if [[ $huge_pages == *'[madvise]'* ]] && ((memory_mb >= 1024)); then
+    options+=(-XX:+UseTransparentHugePages)
   fi
   # The JVM runs a full collection whenever 15% of the code cache has been filled, as can happen during a failover.
   # shellcheck disable=SC2154 # choose_java sets release

@@ -84,6 +84,22 @@ class LauncherTest {
                 .isEqualTo(expectedOptions == null ? List.of() : List.of(expectedOptions.split(" ")));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "always [madvise] never, 2000000, true",
+        "always [madvise] never, 600000, false",
+        "always madvise [never], 2000000, false",
+        "[always] madvise never, 2000000, false"
+    })
+    void asksForHugePagesIfTheKernelOffersThemOnRequest(String mode, int kilobytes, boolean asks) throws IOException {
+        install(/* isPackagedInstall= */ true, "echo 2");
+        write("proc/meminfo", "MemTotal: " + kilobytes + " kB\n");
+        write("sys/kernel/mm/transparent_hugepage/enabled", mode + "\n");
+
+        assertThat(launch("server", "").contains("-XX:+UseTransparentHugePages"))
+                .isEqualTo(asks);
+    }
+
     /** The JVM would load a stale CDS archive, silently reject it, and never release the memory that it used. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
