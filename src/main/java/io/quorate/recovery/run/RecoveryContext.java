@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -238,10 +239,26 @@ public final class RecoveryContext implements AutoCloseable {
             try (ServerGateway server = services.gateways().withTimeout(successor, BINLOG_END_TIMEOUT)) {
                 return server.readBinlogEnd().orElse(BinlogCoordinates.NONE);
             } catch (ServerException e) {
-                record("the binary log position of " + successor + " is not known: " + e.getMessage());
-                return BinlogCoordinates.NONE;
+                return unknownBinlogEnd(successor, e);
             }
         });
+    }
+
+    /** Like {@link #readBinlogEnd}, but needs no login. No step may use the server's connection meanwhile. */
+    public CompletionStage<BinlogCoordinates> readBinlogEndOnOpenConnection(InstanceKey successor) {
+        return tasks.fork(() -> {
+            try {
+                return TimedQuery.run(this, successor, BINLOG_END_TIMEOUT, ServerGateway::readBinlogEnd)
+                        .orElse(BinlogCoordinates.NONE);
+            } catch (ServerException | TimeoutException e) {
+                return unknownBinlogEnd(successor, e);
+            }
+        });
+    }
+
+    private BinlogCoordinates unknownBinlogEnd(InstanceKey successor, Exception error) {
+        record("the binary log position of " + successor + " is not known: " + error.getMessage());
+        return BinlogCoordinates.NONE;
     }
 
     /** The end of the server's binary log, if a step of this recovery has read it. */

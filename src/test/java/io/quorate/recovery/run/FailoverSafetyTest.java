@@ -53,6 +53,15 @@ class FailoverSafetyTest {
     }
 
     @Test
+    void succeedsIfTheReadOfTheSuccessorsBinlogPositionHangs() {
+        Incident incident = incident(TWO_REPLICAS);
+        incident.servers.server("db2").hangOn("readBinlogEnd");
+
+        assertThat(result(incident.recover()).isSuccessful()).isTrue();
+        assertThat(incident.servers.server("db3").source()).contains(Topologies.key("db2"));
+    }
+
+    @Test
     void succeedsIfTheOnlyLostCommitWasNeverAcknowledgedBySemiSync() {
         Incident incident = incident("db1 primary refused semi-sync-active semi-sync-timeout=1h clients=1\n"
                 + "+ db2 io-error filtered\n+ db3 io-error semi-sync-replica gtid=1-999");

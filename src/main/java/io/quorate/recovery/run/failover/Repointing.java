@@ -98,16 +98,19 @@ final class Repointing {
         recordPlannedLosses();
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
         context.propose(changes.forFailover(successor, context.services()));
-        CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
+        CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
+                ? context.readBinlogEndOnOpenConnection(successor)
+                : context.readBinlogEnd(successor);
 
         deferReplicasThatMayStillReceive();
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(
                 plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
         progress.addParticipants(moveOutcome.report());
+        BinlogCoordinates binlogEnd = tasks.await(binlogEndRead);
         Optional<String> interruption = moveOutcome.report().guardRejection();
         if (interruption.isPresent()) {
             progress.addError("not all replicas were repointed: " + interruption.get());
-            return new ProcedureResult(result(tasks.await(binlogEnd)), interruption);
+            return new ProcedureResult(result(binlogEnd), interruption);
         }
 
         CompletionStage<List<String>> commitProblems = startCommitCheck(moveOutcome);
@@ -124,8 +127,15 @@ final class Repointing {
             interruption = interruption.or(context.lease()::rejectionReason);
         }
         enableEvents();
-        return new ProcedureResult(
-                result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
+        return new ProcedureResult(result(binlogEnd).withFailure(tasks.await(commitProblems)), interruption);
+    }
+
+    /** Other moves may have to search the successor's binary log. */
+    private boolean areAllMovesByGtid() {
+        return stepsPerServer(plan.repointing())
+                .flatMap(replica -> replica.steps().stream())
+                .noneMatch(step -> step instanceof Step.ChangeSource change
+                        && change.position().isPresent());
     }
 
     /** Such a replica may be ahead of the successor by now. The retry stops it first, and then compares the two. */

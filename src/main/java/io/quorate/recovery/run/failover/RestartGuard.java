@@ -3,10 +3,14 @@ package io.quorate.recovery.run.failover;
 import io.quorate.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.TimedQuery;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Interrupts a promotion whose candidate has lost transactions since they were checked. That can happen while the failover
@@ -17,6 +21,7 @@ final class RestartGuard implements StepGuard {
     /** No server restarts within this time, so an undisturbed failover needs no further probe. */
     private static final Duration TRUSTED_PERIOD = Duration.ofMillis(100);
 
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
@@ -36,13 +41,23 @@ final class RestartGuard implements StepGuard {
         if (!trust.isExpired()) {
             return Optional.empty();
         }
-        Optional<String> loss = context.probe(candidate, PROBE_TIMEOUT)
-                .flatMap(server -> server.gtid().executed())
+        Optional<String> loss = readExecutedGtids()
                 .filter(executed -> !executed.contains(checkedGtids))
                 .map(executed -> candidate + " has lost transactions since they were checked");
         if (loss.isEmpty()) {
             trust = context.tasks().deadline(TRUSTED_PERIOD);
         }
         return loss;
+    }
+
+    /** Tries the open connection first. After a restart of the host, only a new connection may get an answer. */
+    private Optional<GtidSet> readExecutedGtids() {
+        try {
+            return TimedQuery.run(context, candidate, QUERY_TIMEOUT, ServerGateway::readStatus)
+                    .executed();
+        } catch (ServerException | TimeoutException e) {
+            return context.probe(candidate, PROBE_TIMEOUT)
+                    .flatMap(server -> server.gtid().executed());
+        }
     }
 }

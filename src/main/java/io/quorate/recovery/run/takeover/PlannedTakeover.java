@@ -29,6 +29,7 @@ import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryProxies;
+import io.quorate.recovery.run.TimedQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -8,6 +8,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.TimedQuery;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;

@@ -16,6 +16,7 @@ import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.TimedQuery;
 import io.quorate.recovery.run.UndoStore;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,26 +1,25 @@
-package io.quorate.recovery.run.takeover;
+package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /** Runs a query on a recovery's open connection with a shorter time limit than the connection has. */
-final class TimedQuery {
+public final class TimedQuery {
 
     private TimedQuery() {}
 
     @FunctionalInterface
-    interface Query<T> {
+    public interface Query<T> {
         T run(ServerGateway server) throws ServerException;
     }
 
     /** Closes the connection after a timeout, so that later steps do not queue behind the query. */
-    static <T> T run(RecoveryContext context, InstanceKey key, Duration limit, Query<T> query)
+    public static <T> T run(RecoveryContext context, InstanceKey key, Duration limit, Query<T> query)
             throws ServerException, TimeoutException {
         ServerGateway server = context.connections().to(key);
         CompletableFuture<QueryResult<T>> future = context.tasks().fork(() -> execute(server, query));
