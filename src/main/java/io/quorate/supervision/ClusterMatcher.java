@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -220,16 +221,35 @@ public final class ClusterMatcher {
                         ? membersAndAliasUpdate(match, recordedMembers, fencedMembers, now).stream()
                         : Stream.of(renameChange(match)))
                 .forEach(changes::add);
+        Set<InstanceKey> movingServers = movingServers(topologies);
         topologiesByName.values().stream()
                 .filter(topology ->
                         registry.findByName(topology.name()).isEmpty() && !bestMatches.containsKey(topology.name()))
                 .filter(topology -> !topology.reachable().isEmpty() && topology.primaryState() != PrimaryState.FENCED)
-                .filter(topology ->
-                        isStable(topology, now) || recordedMembers.isDisjointFrom(topology.members(), topology))
+                .filter(topology -> isStable(topology, now)
+                        || (recordedMembers.isDisjointFrom(topology.members(), topology)
+                                && Collections.disjoint(movingServers, topology.reachable())))
                 .map(topology -> new RegisterCluster(
                         topology.name(), idGenerator.get(), topology.alias(), new TreeSet<>(topology.members())))
                 .forEach(changes::add);
         return changes;
+    }
+
+    /**
+     * The servers that have joined one topology and not yet left another. Recorded in both clusters, such a server could
+     * pass for a promoted multi-source replica.
+     */
+    private static Set<InstanceKey> movingServers(Collection<ObservedTopology> topologies) {
+        Set<InstanceKey> seenServers = new HashSet<>();
+        Set<InstanceKey> movingServers = new HashSet<>();
+        for (ObservedTopology topology : topologies) {
+            for (InstanceKey key : topology.reachable()) {
+                if (!topology.multiSourceReplicas().contains(key) && !seenServers.add(key)) {
+                    movingServers.add(key);
+                }
+            }
+        }
+        return movingServers;
     }
 
     private void trackMemberships(Map<String, ObservedTopology> topologiesByName, Instant now) {

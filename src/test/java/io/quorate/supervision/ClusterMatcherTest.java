@@ -97,6 +97,15 @@ class ClusterMatcherTest {
     }
 
     @Test
+    void aServerThatIsBrieflyInTwoTopologiesIsRecordedInOneCluster() {
+        ClusterMatcher.ObservedTopology whole = observedTopology("db1", WRITABLE, "db1 db2 db3");
+        runMatcherFor(Duration.ZERO, whole, observedTopology("db2", READ_ONLY, "db2 db3"));
+        runMatcherFor(Duration.ZERO, whole);
+
+        assertThat(state.clusters().byName()).containsOnlyKeys("db1:3306");
+    }
+
+    @Test
     void aReusedResultEqualsAComputedOne() {
         Random random = new Random(TestSeed.get());
         AtomicInteger referenceIds = new AtomicInteger();
