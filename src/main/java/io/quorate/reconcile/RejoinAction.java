@@ -2,6 +2,8 @@ package io.quorate.reconcile;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -203,7 +205,19 @@ final class RejoinAction {
                 && refusal.causes().stream().anyMatch(detail -> detail.cause() == Cause.HAS_REPLICAS);
         return TEMPORARY_REFUSALS.contains(code)
                 || mayListFormerReplicas
+                || (code == RefusalCode.WRONG_STATE && hasReconnectedToFailedPrimary())
                 || (code == RefusalCode.NO_SUITABLE_SERVER && (isStarting || mayBeReconnecting));
+    }
+
+    /** A restarted replica can connect just after the probe that led to this attempt. The next attempt stops it first. */
+    private boolean hasReconnectedToFailedPrimary() {
+        try (ServerGateway server = services.gateways().forProbing(key)) {
+            return server.readStatus().channels().stream()
+                    .anyMatch(channel ->
+                            channel.isReplicating() && channel.source().equals(status.failed()));
+        } catch (ServerException unreachable) {
+            return false;
+        }
     }
 
     private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> failureReason) {

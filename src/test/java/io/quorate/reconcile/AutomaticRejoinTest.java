@@ -163,6 +163,24 @@ class AutomaticRejoinTest {
     }
 
     @Test
+    void aLostReplicaThatReconnectsJustAfterItsProbeIsTriedAgain() {
+        String reconnected = "db2 primary\ndb1 read-only\n+ db3 read-only";
+        setTopology(reconnected);
+        Reconciler reconciler = newReconciler(RejoinMode.ATTACH);
+        operationResult = request ->
+                new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.WRONG_STATE, "it replicates"));
+        setTopology(reconnected + " io-error");
+        observe(reconciler, "db3");
+
+        now = now.plusSeconds(6);
+        setTopology(reconnected);
+        observe(reconciler, "db3");
+
+        assertThat(timeline()).isEmpty();
+        assertThat(requestedOperations).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
     void aLostReplicaIsStoppedFirstIfItReconnectedToTheOldPrimary() {
         setTopology("""
                 db2 primary
