@@ -41,8 +41,8 @@ public enum Grant {
     SEMI_SYNC_PLUGINS(Feature.DURABILITY, "INSERT", "", "Install the semi-sync plugins"),
     WRITE_PROBE(
             Feature.WRITE_PROBE,
-            "CREATE, SELECT, INSERT, UPDATE",
-            "CREATE, SELECT, INSERT, UPDATE",
+            "CREATE, SELECT, INSERT, DELETE",
+            "CREATE, SELECT, INSERT, DELETE",
             "Write the probe's row"),
     PSEUDO_GTID(Feature.PSEUDO_GTID, "DROP", "DROP", "Inject Pseudo-GTID entries"),
     LIST_TABLES(Feature.CLONE, "REFERENCES", "REFERENCES", "List the tables that a copy would erase"),
