@@ -60,8 +60,9 @@ final class ServerRules {
         Optional<DraftFinding> unreachable = server.observation()
                 .failure()
                 .map(failure -> rules.unreachableReplica().withSince(facts.unreachableSince(server)));
-        return Stream.concat(
-                        unreachable.stream(), errantTransactions(facts, server).map(rules::asInfoIfExcluded).stream())
+        return Stream.of(unreachable, errantTransactions(facts, server), DataErrorFindings.of(facts, server))
+                .flatMap(Optional::stream)
+                .map(rules::asInfoIfExcluded)
                 .toList();
     }
 
@@ -79,6 +80,7 @@ final class ServerRules {
             });
         }
         errantTransactions(facts, server).map(this::asInfoIfExcluded).ifPresent(findings::add);
+        DataErrorFindings.of(facts, server).map(this::asInfoIfExcluded).ifPresent(findings::add);
         findings.addAll(structureWarnings());
         return findings;
     }

@@ -45,6 +45,7 @@ public final class ReservedTags {
 
     private static final List<Row> ROWS = List.of(
             new Row(ReplicationGap.TAG, OnRestore.ADD, OnRequest.SET_OR_REMOVE),
+            new Row(DataErrors.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(LostTransactions.REUSED_TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row("copy-pending", OnRestore.ADD_AS_FAILED_COPY, OnRequest.REMOVE),
             new Row("last-copy", OnRestore.ADD, OnRequest.NOTHING),

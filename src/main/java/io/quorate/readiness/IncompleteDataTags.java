@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /**
  * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
  * be missing. It stays after the filter is removed or the replica is moved, until an operator removes it.
- * {@link GapTags} tags replicas that have skipped transactions.
+ * {@link GapTags} tags replicas that have skipped transactions, and {@link DataErrorTags} those that fail to apply one.
  */
 public final class IncompleteDataTags {
 
@@ -39,6 +39,8 @@ public final class IncompleteDataTags {
                 Set<Member> newlyProbedMembers = selector.selectNewlyProbed(clusters);
                 clusters.forEach(cluster ->
                         tagsToAdd(cluster, newlyProbedMembers::contains).forEach(log::propose));
+                clusters.forEach(cluster -> DataErrorTags.tagsToAdd(cluster, newlyProbedMembers::contains)
+                        .forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
             }

@@ -23,6 +23,7 @@ class ReservedStateTest {
 
     private static final Set<String> REMOVABLE = Set.of(
             "incomplete-data",
+            "data-error",
             "reused-gtids",
             "copy-pending",
             "role-before-restart",

@@ -49,6 +49,10 @@ public enum FindingCode {
     SERVER_REPLACED(WARNING, OUTSIDE, "Another server answers at the address of a former primary or lost replica."),
     SERVER_LEFT_BEHIND(WARNING, QUORATE, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, OUTSIDE, "A server has transactions that its source or the current primary lacks."),
+    DATA_ERROR(
+            WARNING,
+            OUTSIDE,
+            "An earlier replication error, such as 1032 or 1062, shows that a server's data may differ."),
     COPY_FAILED(WARNING, OUTSIDE, "An `add-replica` or `rebuild` failed, and the server's data may be incomplete."),
     SERVER_UNREACHABLE(WARNING, OUTSIDE, "A replica does not answer probes."),
     REPLICATION_STOPPED(

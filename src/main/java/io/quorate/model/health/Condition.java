@@ -1,6 +1,7 @@
 package io.quorate.model.health;
 
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
@@ -38,6 +39,7 @@ public enum Condition {
     LAGGING("its lag is above the limit, or unknown"),
     ERRANT_TRANSACTIONS("it has errant transactions"),
     SKIPS_ERRORS("its applier can skip changes"),
+    DATA_ERROR("replication to it has failed with a data error", DataErrors.TAG),
     OFFLINE_MODE("it refuses clients (offline_mode is ON)"),
     REPLICATION_FILTER("it has replication filters"),
     OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.TAG),
@@ -88,6 +90,7 @@ public enum Condition {
             LAGGING              -        no       -        no     last  -           no    -       -
             ERRANT_TRANSACTIONS  last     last     last     -      no    -           -     -       -
             SKIPS_ERRORS         last     last     -        -      no    last        -     -       -
+            DATA_ERROR           last     last     last     -      no    last        -     -       -
             OFFLINE_MODE         last     last     -        no     -     -           no    -       -
             REPLICATION_FILTER   no       no       no       no     no    no          -     -       -
             OTHER_FILTER         no       no       no       no     no    last        -     -       -
@@ -162,6 +165,7 @@ public enum Condition {
         return switch (this) {
             case NEVER_PROBED, UNREACHABLE -> "start the server, or forget it";
             case COPY_PENDING -> "wait for the copy, or rebuild the server";
+            case DATA_ERROR -> "rebuild it, or repair its data and remove its tag " + DataErrors.TAG;
             case NOT_REPLICATING -> "run start-replica on it";
             case DELAYED -> "set the delay to 0 with delay-replication first";
             case LAGGING -> "wait until it has caught up";

@@ -3,6 +3,7 @@ package io.quorate.model.health;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
+import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -199,6 +200,7 @@ public final class ServerVerdict {
     private Optional<String> detect(Condition condition) {
         return switch (condition) {
             case FENCED, COPY_PENDING, RESTART_PENDING, RECORD_ONLY -> when(isStored(condition), condition);
+            case DATA_ERROR -> DataErrors.describe(server, "it");
             case NEVER_PROBED -> when(server.instance().isEmpty(), condition);
             case MUST_NOT -> when(server.promotionRule() == PromotionRule.MUST_NOT, condition);
             case IGNORED_HOST -> when(isIgnoredHost.test(server.key()), condition);

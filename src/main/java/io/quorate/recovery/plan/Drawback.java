@@ -8,22 +8,24 @@ public enum Drawback {
     DOWNTIMED(2),
     /** The applier is blocked by a lock or is waiting: ranks after every candidate that is not blocked. */
     BLOCKED(4),
+    /** The replica's rows may differ, which is worse than a delay: ranks after blocked and downtimed candidates. */
+    DATA_ERROR(8),
     /**
      * The replica made no progress while catching up in this recovery. It is tried again only if promoting any other
      * candidate would lose more transactions.
      */
-    STALLED(8),
+    STALLED(16),
     /**
      * The replica has filters, which {@code AllowFilteredPromotion} tolerates: ranks after every candidate with
      * complete data.
      */
-    FILTERED(16),
+    FILTERED(32),
     /** Promoted only when an operator names the replica. */
-    NEEDS_OPERATOR(32),
+    NEEDS_OPERATOR(64),
     /** Quorate's MySQL account lacks a privilege that the promotion needs on this replica. */
-    MISSING_PRIVILEGE(64),
+    MISSING_PRIVILEGE(128),
     /** Never promoted. */
-    FORBIDDEN(128);
+    FORBIDDEN(256);
 
     private final int weight;
 

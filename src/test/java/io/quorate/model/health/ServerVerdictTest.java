@@ -42,6 +42,7 @@ class ServerVerdictTest {
             a;+ b lag=unknown                         | LAGGING
             a;+ b errant=1                            | ERRANT_TRANSACTIONS
             a;+ b set=replica_skip_errors:1062        | SKIPS_ERRORS
+            a;+ b tag=data-error=1032                 | DATA_ERROR
             a;+ b set=offline_mode:ON                 | OFFLINE_MODE
             a;+ b filtered                            | REPLICATION_FILTER
             a;+ b filtered tag=incomplete-data=why    | REPLICATION_FILTER

@@ -360,7 +360,8 @@ class RestoreTest {
         RestoreDocument report = restore(replace);
 
         assertThat(restoredTags("db2"))
-                .containsOnlyKeys("incomplete-data", "reused-gtids", "copy-pending", "last-copy", "acknowledgers");
+                .containsOnlyKeys(
+                        "incomplete-data", "data-error", "reused-gtids", "copy-pending", "last-copy", "acknowledgers");
         assertThat(report.warnings()).anyMatch(warning -> warning.contains("gtid-kept") && warning.contains("db2"));
     }
 
