@@ -408,7 +408,10 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call skip(ChannelStep.SkipTransaction step) {
-        return () -> ChannelCalls.skipTransaction(connection, step);
+        return () -> {
+            Optional<String> failure = stateStore.storeSkippedError(step.key(), step.errorNumber());
+            return failure.isPresent() ? failure : ChannelCalls.skipTransaction(connection, step);
+        };
     }
 
     @Override

@@ -33,6 +33,15 @@ public interface StepStateStore {
 
     default void markNetTimeoutRestored(InstanceKey replica) {}
 
+    /**
+     * Durably records that the replica is about to skip a transaction. No probe may have seen the error yet.
+     *
+     * @return why that could not be recorded; empty on success
+     */
+    default Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
+        return Optional.empty();
+    }
+
     /** Records that coordinates in the binary logs of two servers are equivalent. */
     default void recordEquivalence(
             InstanceKey firstServer,

@@ -1,5 +1,6 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -8,6 +9,7 @@ import io.quorate.model.Topology;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.provision.CopySource;
 import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.statemachine.MetadataChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,21 @@ record CopyDoubts(OperationServices services) {
                 .or(() -> Optional.ofNullable(
                                 services.log().state().metadata().tags().get(copy.donor()))
                         .map(tags -> tags.get(IncompleteData.TAG)));
+    }
+
+    /** Replaces the recipient's data error with the donor's. A copy of the primary cannot differ from the primary. */
+    Optional<MetadataChange> dataErrorChange(InstanceKey donor, InstanceKey recipient) {
+        Optional<InstanceKey> primary =
+                services.view().clusterOf(donor).flatMap(Topology::primary).map(Member::key);
+        return dataErrorOf(donor)
+                .filter(error -> !primary.equals(Optional.of(donor)))
+                .<MetadataChange>map(error -> new MetadataChange.PutTag(recipient, DataErrors.TAG, error))
+                .or(() -> dataErrorOf(recipient).map(error -> new MetadataChange.DeleteTag(recipient, DataErrors.TAG)));
+    }
+
+    private Optional<String> dataErrorOf(InstanceKey server) {
+        return Optional.ofNullable(services.log().state().metadata().tags().get(server))
+                .map(tags -> tags.get(DataErrors.TAG));
     }
 
     /**

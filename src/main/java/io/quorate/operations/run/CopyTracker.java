@@ -300,9 +300,10 @@ final class CopyTracker {
 
     /** Returns false if there is a doubt that could not be recorded. */
     private boolean inheritDoubt(PendingCopy copy) {
-        return new CopyDoubts(services)
-                .of(copy, source())
+        CopyDoubts doubts = new CopyDoubts(services);
+        return doubts.of(copy, source())
                 .flatMap(doubt -> await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt))))
+                .or(() -> doubts.dataErrorChange(copy.donor(), server()).flatMap(change -> await(propose(change))))
                 .isEmpty();
     }
 

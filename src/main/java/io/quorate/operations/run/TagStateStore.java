@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
@@ -38,6 +39,15 @@ record TagStateStore(OperationServices services, Topology topology) implements S
     public void markGtidsRestored(InstanceKey key) {
         commit(new MetadataChange.DeleteTag(key, ForgetErrant.RETAINED_GTIDS_TAG))
                 .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, reason));
+    }
+
+    @Override
+    public Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
+        return DataErrors.serversToTag(replica, topology).stream()
+                .map(key -> commit(new MetadataChange.PutTag(key, DataErrors.TAG, String.valueOf(errorNumber))))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(reason -> "nothing was skipped, because the tag " + DataErrors.TAG + " was not stored: " + reason);
     }
 
     /** Records nothing if either server was never probed, because its UUID is then unknown. */

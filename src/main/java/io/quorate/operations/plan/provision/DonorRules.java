@@ -31,6 +31,7 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
             Condition.DELAYED,
             Condition.ERRANT_TRANSACTIONS,
             Condition.SKIPS_ERRORS,
+            Condition.DATA_ERROR,
             Condition.PURGED_GAP,
             Condition.SOURCE_REUSED_GTIDS);
 
