@@ -13,20 +13,40 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the client library stays binary compatible with earlier releases. At each release, add the new
- * signatures to {@code client-signatures.txt}; never remove any.
+ * Checks that the client library and the JDBC driver stay binary compatible with earlier releases. At each release, run
+ * {@link #main} with that release's classes on the class path.
  */
 class ReleasedClientTest {
 
-    @Test
-    void everyReleasedSignatureStillExists() throws IOException {
-        List<String> releasedSignatures =
-                Files.readAllLines(Path.of("src/test/resources/released/client-signatures.txt"));
-        List<String> currentSignatures = signatures();
+    static List<String> libraries() {
+        return List.of("client", "jdbc");
+    }
+
+    /** Adds the signatures of the classes on the class path to the files, and removes none. */
+    public static void main(String[] arguments) throws IOException {
+        for (String library : libraries()) {
+            Set<String> signatures = new TreeSet<>(signatures(library));
+            signatures.addAll(Files.readAllLines(file(library)));
+            Files.write(file(library), signatures);
+        }
+    }
+
+    private static Path file(String library) {
+        return Path.of("src/test/resources/released", library + "-signatures.txt");
+    }
+
+    @ParameterizedTest
+    @MethodSource("libraries")
+    void everyReleasedSignatureStillExists(String library) throws IOException {
+        List<String> releasedSignatures = Files.readAllLines(file(library));
+        List<String> currentSignatures = signatures(library);
 
         assertThat(releasedSignatures)
                 .isNotEmpty()
@@ -34,9 +54,9 @@ class ReleasedClientTest {
                 .isEmpty();
     }
 
-    static List<String> signatures() {
+    private static List<String> signatures(String library) {
         return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.quorate.client").stream()
+                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.quorate." + library).stream()
                         .map(JavaClass::reflect)
                         .filter(type -> Modifier.isPublic(type.getModifiers()))
                         .flatMap(ReleasedClientTest::signaturesOf)

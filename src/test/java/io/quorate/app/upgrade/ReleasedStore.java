@@ -49,10 +49,12 @@ enum ReleasedStore {
     // Written by commit b2c75b49.
     FORMAT6_SINGLE_SQLITE,
     FORMAT6_RAFT_SQLITE,
-    FORMAT6_SHARED_MYSQL;
+    FORMAT6_SHARED_MYSQL,
 
-    /** The backup that the node of {@link #FORMAT6_SINGLE_SQLITE} wrote just before its shutdown. */
-    static final Path BACKUP = Path.of("src/test/resources/released/format6.backup");
+    // Written by commit 8a8908ac.
+    FORMAT6_8A8908AC_SINGLE_SQLITE,
+    FORMAT6_8A8908AC_RAFT_SQLITE,
+    FORMAT6_8A8908AC_SHARED_MYSQL;
 
     /** The API tokens of the user {@code admin}, one on each line. */
     static final String TOKENS_FILE = "tokens.txt";
@@ -85,6 +87,13 @@ enum ReleasedStore {
 
     Path archive() {
         return Path.of("src/test/resources/released/stores", schema() + ".zip");
+    }
+
+    /** The backup that the node wrote just before its shutdown. Each release since format 6 has one. */
+    Optional<Path> backup() {
+        return Optional.of(schema())
+                .filter(name -> hasWorkInProgress() && name.endsWith("_single_sqlite"))
+                .map(name -> Path.of("src/test/resources/released", name.replace("_single_sqlite", ".backup")));
     }
 
     static SandboxServer startBackend() {

@@ -34,11 +34,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that this build loads the stores written by earlier releases. Each store holds a snapshot and later log
@@ -57,16 +58,21 @@ class ReleasedStoresTest {
         assertLoadsAndKeepsNewWrites(store, folder, Optional.empty());
     }
 
-    @Test
-    void readsAllOfTheBackup() throws IOException {
+    static Stream<Path> backups() {
+        return Stream.of(ReleasedStore.values()).flatMap(store -> store.backup().stream());
+    }
+
+    @ParameterizedTest
+    @MethodSource("backups")
+    void readsAllOfTheBackup(Path backup) throws IOException {
         ReplicatedState state;
-        try (InputStream in = Files.newInputStream(ReleasedStore.BACKUP)) {
+        try (InputStream in = Files.newInputStream(backup)) {
             state = Backup.read(in).state();
         }
 
         assertFencesAndPolicy(state);
         assertWorkInProgress(state);
-        try (InputStream in = new GZIPInputStream(Files.newInputStream(ReleasedStore.BACKUP))) {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(backup))) {
             in.skipNBytes(BACKUP_HEADER_BYTES);
             assertThat(decodeState(StateCodec.encode(state))).isEqualTo(decodeState(in.readAllBytes()));
         }

@@ -88,8 +88,9 @@ public final class StoreRecorder {
         try (AutoCloseable node = (AutoCloseable) invoke(releasedClass("app.node.Node"), "start", configuration)) {
             InetSocketAddress address = (InetSocketAddress) invoke(node, "awaitAddress");
             populate(store, address, servers, folder.resolve("data").resolve(ReleasedStore.TOKENS_FILE));
-            if (store == ReleasedStore.FORMAT6_SINGLE_SQLITE && !Files.exists(ReleasedStore.BACKUP)) {
-                Files.write(ReleasedStore.BACKUP, ReleasedStore.download(address, "GET", "/api/v2/backup", ""));
+            Optional<Path> missingBackup = store.backup().filter(Files::notExists);
+            if (missingBackup.isPresent()) {
+                Files.write(missingBackup.get(), ReleasedStore.download(address, "GET", "/api/v2/backup", ""));
             }
             readModel = invoke(node, "readModel");
         }
