@@ -78,7 +78,7 @@ class LayersTest {
             alerts.plan: statemachine
             alerts: alerts.plan service statemachine log
             setup: config service
-            prepare: mysql
+            prepare: mysql operations.plan
             sandbox: setup
             cli: client
             jdbc: client
@@ -297,6 +297,8 @@ class LayersTest {
                         "RepairActions",
                         "ReplicaReconnect",
                         "TrialConnection",
+                        // Part of quorate prepare, which runs outside any node and so can hold no claim
+                        "GtidSwitch",
                         // Fences wait for no claim
                         "FenceAttempt",
                         "FenceAction",

@@ -3,9 +3,14 @@ package io.quorate.prepare;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts.Account;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettings.NameResolution;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.connection.ConnectionFactory;
 import io.quorate.mysql.connection.ServerConnection;
 import io.quorate.mysql.connection.TlsContext;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.resolve.NameService;
 import io.quorate.mysql.resolve.SystemNameService;
 import io.quorate.mysql.sql.Deadline;
@@ -15,6 +20,7 @@ import io.quorate.mysql.sql.SqlErrors;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +37,36 @@ final class AdminSessions implements AutoCloseable {
     private final Account administrator;
     private final NameService nameService = new SystemNameService();
     private final Map<InstanceKey, ServerConnection> connections = new LinkedHashMap<>();
+    private final ServerGateways gateways;
 
     /** @param settings for TLS, timeouts and the local address */
     AdminSessions(MySqlSettings settings, Account administrator) {
         this.settings = settings.with(MySqlSettings.Options.DEFAULT);
         this.administrator = administrator;
+        NameResolution names = settings.nameResolution();
+        // The configured queries must not run with the administrator's privileges.
+        MySqlSettings plain = new MySqlSettings(
+                administrator.user(),
+                administrator.password(),
+                settings.limits(),
+                settings.tls(),
+                MySqlSettings.Probing.DEFAULT,
+                new NameResolution(
+                        NameResolution.ResolveMethod.NONE,
+                        OwnNameSource.AS_CONNECTED,
+                        Optional.empty(),
+                        names.expiry(),
+                        names.dnsTimeout(),
+                        names.defaultPort()),
+                settings.bindAddress(),
+                MySqlSettings.Options.DEFAULT);
+        this.gateways = new JdbcServerGateways(
+                plain, key -> List.of(administrator), Map::of, nameService, InstantSource.system());
+    }
+
+    /** A node's access to the server, on a new connection of the administrator. The caller closes it. */
+    ServerGateway newGateway(InstanceKey key) {
+        return gateways.withTimeout(key, READ_TIMEOUT);
     }
 
     /** Returns why the server cannot be used; empty on success. */
@@ -58,7 +89,7 @@ final class AdminSessions implements AutoCloseable {
         }
     }
 
-    static String describe(InstanceKey key, Exception error) {
+    private static String describe(InstanceKey key, Exception error) {
         return SqlErrors.toServerException(key, error, /* isPartial= */ false)
                 .failure()
                 .message();

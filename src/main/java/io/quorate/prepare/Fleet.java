@@ -1,6 +1,15 @@
 package io.quorate.prepare;
 
+import io.quorate.model.Annotations;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.prepare.Server.Channel;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,15 +23,26 @@ record Fleet(List<Server> servers) {
         List<Server> others = servers.stream()
                 .filter(server -> !server.key().equals(replica.key()))
                 .toList();
+        if (!channel.sourceUuid().isEmpty()) {
+            Optional<Server> identified = others.stream()
+                    .filter(server -> server.value("server_uuid").equals(channel.sourceUuid()))
+                    .findFirst();
+            if (identified.isPresent() || channel.isRunning()) {
+                return identified;
+            }
+        }
+        // The replica may know its source by another name.
+        List<Server> withSourceId = others.stream()
+                .filter(server -> server.replicaCount() > 0
+                        && server.value("server_id").equals(Long.toString(channel.sourceId())))
+                .toList();
         return others.stream()
                 .filter(server -> channel.source().equals(server.key())
                         || channel.source().equals(server.publicKey()))
                 .findFirst()
-                // The replica may know its source by another name.
-                .or(() -> others.stream()
-                        .filter(server -> server.replicaCount() > 0
-                                && server.value("server_id").equals(Long.toString(channel.sourceId())))
-                        .findFirst());
+                .or(() -> withSourceId.size() == 1 && channel.sourceUuid().isEmpty()
+                        ? Optional.of(withSourceId.get(0))
+                        : Optional.empty());
     }
 
     Optional<Server> sourceOf(Server replica) {
@@ -79,10 +99,77 @@ record Fleet(List<Server> servers) {
 
     /** Whether a client reads the server's binary log that is not one of the named servers. */
     boolean hasUnnamedReplicas(Server source) {
-        return source.replicaCount() > replicasOf(source).size();
+        return source.replicaCount()
+                > servers.stream()
+                        .flatMap(server -> server.channels().stream()
+                                .filter(channel -> sourceOf(server, channel).equals(Optional.of(source))))
+                        .count();
     }
 
     boolean isInUse(Server server) {
         return server.isInUse() || !replicasOf(server).isEmpty();
+    }
+
+    Server server(InstanceKey key) {
+        return servers.stream()
+                .filter(server -> server.key().equals(key))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The servers as the checks of a node expect them. */
+    Topology topology() {
+        return Topology.of(
+                "prepare",
+                servers.stream()
+                        .map(server -> Observation.unprobed(server.key())
+                                .succeeded(instanceOf(server), Instant.EPOCH, Instant.EPOCH))
+                        .toList(),
+                key -> Annotations.NONE);
+    }
+
+    private Instance instanceOf(Server server) {
+        Instance instance = server.probe()
+                .withChannels(server.probe().channels().stream()
+                        .map(channel -> withNamedSource(server, channel))
+                        .toList());
+        return errantGtids(server)
+                .map(errant -> instance.withGtid(instance.gtid().withErrant(errant)))
+                .orElse(instance);
+    }
+
+    private ReplicationChannel withNamedSource(Server server, ReplicationChannel probed) {
+        return server.channels().stream()
+                .filter(channel -> channel.name().equals(probed.name()))
+                .findFirst()
+                .flatMap(channel -> sourceOf(server, channel))
+                .map(source -> probed.withSourceAndThreads(source.key(), probed.ioThread(), probed.sqlThread()))
+                .orElse(probed);
+    }
+
+    /** Only the replica's own transactions count, because any others may be newer than the reading of its source. */
+    private Optional<GtidSet> errantGtids(Server replica) {
+        Instance probe = replica.probe();
+        return sourceOf(replica)
+                .filter(source -> !isInRing(replica))
+                .flatMap(source -> source.probe().gtid().executed())
+                .flatMap(known -> probe.gtid().executed().map(executed -> UnreplicatedTransactions.of(executed, known)))
+                .map(unknown -> UnreplicatedTransactions.writtenBy(unknown, probe.serverUuid(), probe.serverId()));
+    }
+
+    /** Why applications may depend on writing to this replica; empty if it only follows a writable server. */
+    Optional<String> signOfPromotion(Server replica) {
+        if (errantGtids(replica).filter(GtidSet::isEmpty).isEmpty()) {
+            return Optional.of("it has transactions of its own");
+        }
+        for (Server server : ancestry(replica)) {
+            if (!server.equals(replica) && server.acceptsWrites()) {
+                return Optional.empty();
+            }
+            if (!server.channels().stream().allMatch(Channel::isRunning)) {
+                return Optional.of(server.key() + " does not replicate");
+            }
+        }
+        return Optional.of("no source above it accepts writes");
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.prepare;
 import io.quorate.model.Grant;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,14 +13,14 @@ import java.util.stream.Stream;
  * What the servers should have.
  *
  * @param servers in the order of the command line
- * @param needsReportHost whether Quorate identifies servers by {@code report_host}
+ * @param ownName the name by which a node identifies a server
  * @param needsDurability whether the configuration asks for lossless clusters
  */
 public record Goal(
         List<InstanceKey> servers,
         Account topologyAccount,
         Optional<Account> replicationAccount,
-        boolean needsReportHost,
+        OwnNameSource ownName,
         boolean needsDurability,
         Gtids gtids,
         boolean replicates) {

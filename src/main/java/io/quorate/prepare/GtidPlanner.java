@@ -1,7 +1,7 @@
 package io.quorate.prepare;
 
+import io.quorate.model.SemiSync;
 import io.quorate.model.SettingRule;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.prepare.Plan.Remedy;
 import io.quorate.prepare.Server.Channel;
 import java.util.List;
@@ -80,28 +80,35 @@ final class GtidPlanner {
             } else if (!channel.isRunning()) {
                 plan.refusals.add(prefix + " does not replicate; start its replication first");
             } else if (!channel.isRestartable()) {
-                plan.refusals.add(prefix + " has no stored replication password, and could not reconnect;"
-                        + " store it with CHANGE REPLICATION SOURCE TO");
+                plan.refusals.add(
+                        prefix + " has no replication password in mysql.slave_master_info, and might not reconnect;"
+                                + " store it with CHANGE REPLICATION SOURCE TO, and set master_info_repository = TABLE on MySQL 5.7");
             } else if (!channel.usesGtids()
                     && isNeededForCommits(
                             server, fleet.sourceOf(server, channel).orElseThrow())) {
                 plan.refusals.add(prefix + " would have to reconnect, and its source would wait for its semi-sync"
                         + " acknowledgements meanwhile; enable semi-sync on another replica first");
+            } else if (!channel.usesGtids()) {
+                Server source = fleet.sourceOf(server, channel).orElseThrow();
+                if (server.version().isMariaDb() != source.version().isMariaDb()) {
+                    plan.refusals.add(prefix + " and its source have different kinds of GTIDs; use one flavor");
+                }
+                plan.preconditions.add(new Step.CompareGtids(server.key(), channel.name(), source.key()));
             }
         }
     }
 
     private boolean isNeededForCommits(Server replica, Server source) {
-        List<Server> acknowledging = fleet.replicasOf(source).stream()
-                .filter(server -> server.settings().isOn("rpl_semi_sync_replica_enabled"))
-                .toList();
-        // MariaDB always waits for one replica.
-        String required = source.settings()
-                .value("rpl_semi_sync_source_wait_for_replica_count")
-                .orElse("1");
-        return source.settings().isOn("rpl_semi_sync_source_enabled")
-                && acknowledging.contains(replica)
-                && acknowledging.size() <= Integer.parseInt(required);
+        SemiSync semiSync = source.probe().semiSync();
+        // A source counts a replica for some time after it has left, and a disabled replica until it reconnects.
+        long others = fleet.replicasOf(source).stream()
+                .filter(server -> !server.equals(replica))
+                .map(server -> server.probe().semiSync())
+                .filter(other -> other.replicaEnabled() && other.replicaActive())
+                .count();
+        return semiSync.sourceEnabled()
+                && replica.probe().semiSync().mayAcknowledge()
+                && others < semiSync.waitForReplicas();
     }
 
     private void planModes(List<Server> cluster) {
@@ -133,10 +140,8 @@ final class GtidPlanner {
     private void planPositioning(Server replica) {
         for (Channel channel : replica.channels()) {
             if (!channel.usesGtids()) {
-                plan.run(replica, replica.dialect().stop(channel.name(), ReplicationThreads.BOTH));
-                plan.run(replica, replica.dialect().useGtids(channel.name()));
-                plan.run(replica, replica.dialect().start(channel.name(), ReplicationThreads.BOTH));
-                awaitSource(replica, channel);
+                fleet.sourceOf(replica, channel)
+                        .ifPresent(source -> plan.steps.add(GtidSwitch.step(replica, channel, source.key())));
             }
         }
     }

@@ -2,9 +2,11 @@ package io.quorate.prepare;
 
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What the servers lack, and the steps that supply it. The planners fill it in turn. */
 final class Plan {
@@ -24,6 +26,12 @@ final class Plan {
     final List<Lack> lacks = new ArrayList<>();
     final List<Step> steps = new ArrayList<>();
 
+    /** Checks that need to wait for the servers. They change nothing, and must pass before the plan is shown. */
+    final List<Step> preconditions = new ArrayList<>();
+
+    /** The servers that {@code --replicate} makes replicas. */
+    final Set<InstanceKey> joining = new HashSet<>();
+
     /** Reasons to change nothing at all. */
     final List<String> refusals = new ArrayList<>();
 
@@ -37,12 +45,14 @@ final class Plan {
 
     static Plan of(Goal goal, Fleet fleet) {
         Plan plan = new Plan();
+        new IdentityCheck(goal, fleet, plan).check();
         new AccountPlanner(goal, fleet, plan).plan();
         new SettingPlanner(goal, fleet, plan).plan();
         new GtidPlanner(goal, fleet, plan).plan();
         if (goal.replicates()) {
             new ReplicationPlanner(goal, fleet, plan).plan();
         }
+        new HealthCheck(fleet).report(plan);
         return plan;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.prepare;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.prepare.Plan.Lack;
 import io.quorate.prepare.Plan.Remedy;
@@ -10,18 +11,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** One run of {@code quorate prepare}: read, plan, ask, apply, and read back. */
+/** One run of {@code quorate prepare}: read, plan, ask, apply, and verify. */
 public final class Preparation {
 
     /** The result of a run, with its exit code. */
     public enum Outcome {
-        /** Every server was read, and lacks nothing. */
+        /** Every server lacks nothing, every replica replicates, and the primary is as writable as before. */
         READY(0),
         FAILED(1),
         /** An option file, a restart, a decision or an unapplied plan remains. */
@@ -40,6 +40,10 @@ public final class Preparation {
 
         Failure(List<String> problems, String consequence) {
             super("quorate: " + String.join("\nquorate: ", problems) + "\n" + consequence);
+        }
+
+        Failure(Failure cause, List<String> furtherLines) {
+            super((cause.getMessage() + "\n" + String.join("\n", furtherLines)).strip(), cause);
         }
     }
 
@@ -83,6 +87,11 @@ public final class Preparation {
         Fleet fleet = read(sessions, UNCHANGED);
         Plan plan = Plan.of(goal, fleet);
         failIfAny(plan.refusals, UNCHANGED);
+        StepRunner checks = new StepRunner(goal, sessions, fleet);
+        runSteps(plan.preconditions, checks, UNCHANGED);
+        if (plan.steps.isEmpty()) {
+            runSteps(new HealthCheck(fleet).progressChecks(), checks, UNCHANGED);
+        }
         printLacks(fleet, plan);
         printSteps(plan.steps);
         printOptions(plan);
@@ -98,14 +107,29 @@ public final class Preparation {
             return conclude(plan);
         }
         // The question may have been open for long.
-        Plan current = Plan.of(goal, read(sessions, UNCHANGED));
+        Fleet before = read(sessions, UNCHANGED);
+        Plan current = Plan.of(goal, before);
         failIfAny(current.refusals, UNCHANGED);
         if (!current.steps.equals(plan.steps)) {
             throw new Failure(
                     List.of("the servers have changed since the plan was shown; run the command again"), UNCHANGED);
         }
-        apply(plan.steps, new StepRunner(sessions, fleet));
-        return conclude(readBack(sessions, plan));
+        return conclude(apply(sessions, before, current));
+    }
+
+    /** Returns what remains to do. */
+    private Plan apply(AdminSessions sessions, Fleet before, Plan plan) throws Failure, InterruptedException {
+        StepRunner runner = new StepRunner(goal, sessions, before);
+        try {
+            runSteps(plan.steps, runner, REPEAT);
+            out.println("\nApplied the SQL.");
+            runSteps(new HealthCheck(before).progressChecks(), runner, REPEAT);
+            Fleet after = read(sessions, REPEAT);
+            failIfAny(new HealthCheck(after).regressionsSince(before, plan), REPEAT);
+            return remainder(after, plan);
+        } catch (Failure failure) {
+            throw new Failure(failure, runner.undo());
+        }
     }
 
     private static void failIfAny(List<String> problems, String consequence) throws Failure {
@@ -115,34 +139,34 @@ public final class Preparation {
     }
 
     private Fleet read(AdminSessions sessions, String consequence) throws Failure {
-        List<Server> servers = new ArrayList<>();
-        for (InstanceKey key : goal.servers()) {
-            try {
-                servers.add(new ServerReader(goal, sessions, key).read());
-            } catch (SQLException | IOException e) {
-                throw new Failure(List.of(AdminSessions.describe(key, e)), consequence);
-            }
+        try {
+            return ServerReader.readAll(goal, sessions);
+        } catch (ServerException e) {
+            throw new Failure(List.of(e.failure().message()), consequence);
         }
-        return new Fleet(servers);
     }
 
-    private void apply(List<Step> steps, StepRunner runner) throws Failure, InterruptedException {
+    private static void runSteps(List<Step> steps, StepRunner runner, String consequence)
+            throws Failure, InterruptedException {
         for (Step step : steps) {
             try {
                 runner.run(step);
-            } catch (SQLException e) {
-                String hint = SqlErrors.isAccessDenied(e)
-                        ? ". The administrator needs ALL PRIVILEGES ON *.* WITH GRANT OPTION"
-                        : "";
+            } catch (SQLException | ServerException e) {
+                String hint = "";
+                if (e instanceof SQLException error && SqlErrors.isAccessDenied(error)) {
+                    hint = ". The administrator needs ALL PRIVILEGES ON *.* WITH GRANT OPTION";
+                } else if (!step.isComment() && SqlErrors.isNetworkError(e)) {
+                    hint = ". The statement may have taken effect";
+                }
                 throw new Failure(
-                        List.of(step.server() + " failed at: " + step.text() + "\n  " + e.getMessage() + hint), REPEAT);
+                        List.of(step.server() + " failed at: " + step.text() + "\n  " + e.getMessage() + hint),
+                        consequence);
             }
         }
-        out.println("\nApplied the SQL.");
     }
 
-    private Plan readBack(AdminSessions sessions, Plan applied) throws Failure {
-        Plan result = Plan.of(goal, read(sessions, REPEAT));
+    private Plan remainder(Fleet after, Plan applied) throws Failure {
+        Plan result = Plan.of(goal, after);
         failIfAny(result.refusals, REPEAT);
         failIfAny(
                 result.lacks.stream()
@@ -155,7 +179,8 @@ public final class Preparation {
                 .filter(lack -> lack.remedy() == Remedy.OPTION_FILE && !result.lacks.contains(lack))
                 .forEach(result.lacks::add);
         // The second reading cannot check what this run has just set.
-        result.notes.retainAll(applied.notes);
+        result.notes.clear();
+        result.notes.addAll(applied.notes);
         return result;
     }
 
@@ -218,7 +243,7 @@ public final class Preparation {
                 server = Optional.of(step.server());
                 out.println("\n-- on " + step.server());
             }
-            out.println(step.text() + (step instanceof Step.Statement ? ";" : ""));
+            out.println(step.text() + (step.isComment() ? "" : ";"));
         }
     }
 

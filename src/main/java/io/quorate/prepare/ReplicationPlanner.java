@@ -9,12 +9,13 @@ import io.quorate.mysql.SourceChange.Positioning;
 import io.quorate.mysql.dialect.Dialect;
 import io.quorate.prepare.Plan.Remedy;
 import io.quorate.prepare.Server.Channel;
+import io.quorate.prepare.Server.Definition.Kind;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Plans {@code --replicate}: makes empty servers read-only replicas of the first one, and then makes that writable. */
 final class ReplicationPlanner {
@@ -43,6 +44,7 @@ final class ReplicationPlanner {
         if (!plan.refusals.isEmpty()) {
             return;
         }
+        unjoined.forEach(replica -> plan.joining.add(replica.key()));
         unjoined.forEach(this::refuseIfDifferent);
         boolean isNewCluster = unjoined.size() == replicas.size();
         if (!isNewCluster && !unjoined.isEmpty() && primary.contents().hasGtids()) {
@@ -59,10 +61,23 @@ final class ReplicationPlanner {
     }
 
     private void planSteps(List<Server> unjoined, boolean isNewCluster) {
-        unjoined.stream().filter(Server::isWritable).forEach(replica -> plan.run(replica, "SET GLOBAL read_only = ON"));
-        if (isNewCluster) {
-            discardTransactions(primary);
+        List<Step> resets = new ArrayList<>();
+        for (Server replica : unjoined) {
+            if (replica.isWritable()) {
+                resets.add(new Step.Statement(replica.key(), "SET GLOBAL read_only = ON"));
+            }
+            if (!replica.channels().isEmpty()) {
+                resets.add(new Step.Statement(replica.key(), replica.dialect().stop("", ReplicationThreads.BOTH)));
+            }
+            discardTransactions(replica, resets);
         }
+        if (isNewCluster) {
+            discardTransactions(primary, resets);
+        }
+        // The erasure gate would take a server with a new server_id for another server.
+        plan.steps.addAll(0, resets);
+        // From here on, every change of the primary has a GTID, and reaches the replicas.
+        unjoined.forEach(replica -> plan.steps.add(new Step.CompareContents(replica.key(), primary.key())));
         unjoined.forEach(this::join);
         if (!primary.isWritable()) {
             if (primary.canPersist()
@@ -71,7 +86,7 @@ final class ReplicationPlanner {
                 // After SET GLOBAL, the server no longer tells what its option file says.
                 plan.run(primary, "SET PERSIST_ONLY read_only = ON");
             }
-            plan.run(primary, "SET GLOBAL read_only = OFF");
+            plan.steps.add(new Step.SetPrimaryWritable(primary.key()));
         }
     }
 
@@ -116,36 +131,25 @@ final class ReplicationPlanner {
                     + primary.version() + " on " + primary.key() + "; install the same version on every server");
             return;
         }
-        refuseIfDifferent(
-                replica,
-                "schemas",
-                replica.contents().schemas(),
-                primary.contents().schemas());
-        refuseIfDifferent(
-                replica,
-                "accounts",
-                replica.contents().otherAccounts(),
-                primary.contents().otherAccounts());
+        ContentsComparison comparison = new ContentsComparison(replica, primary);
+        comparison.obstacle(Set.of(Kind.COMMON, Kind.VERSIONED)).ifPresent(plan.refusals::add);
+        comparison
+                .differences(Set.of(Kind.LOCAL))
+                .ifPresent(text -> plan.notes.add(text + ". Each server keeps its own."));
     }
 
-    private void refuseIfDifferent(Server replica, String kind, Set<String> names, Set<String> primaryNames) {
-        Set<String> difference = new TreeSet<>(names);
-        difference.addAll(primaryNames);
-        difference.removeIf(name -> names.contains(name) && primaryNames.contains(name));
-        if (!difference.isEmpty()) {
-            refuse(
-                    replica,
-                    "and " + primary.key() + " differ in the " + kind + " " + String.join(", ", difference)
-                            + "; drop those, and create them on the primary afterwards");
-        }
-    }
-
-    /** These transactions only created the accounts that all servers have. They would be errant, or fail on a replica. */
-    private void discardTransactions(Server server) {
+    /** Every server has the effects of these transactions. They would be errant, or fail on a replica. */
+    private void discardTransactions(Server server, List<Step> steps) {
         if (server.contents().hasGtids()) {
-            plan.run(server, server.dialect().resetBinaryLogs());
+            new BinlogReset(server.key(), fleet)
+                    .checkPlan()
+                    .ifPresent(refusal -> refuse(
+                            server,
+                            "has transactions that cannot be discarded: " + refusal.reason() + "; run "
+                                    + server.dialect().resetReplicaAll("") + " on its replicas"));
+            steps.add(new Step.ResetBinaryLogs(server.key(), server.dialect().resetBinaryLogs()));
             if (!server.value("gtid_slave_pos").isEmpty()) {
-                plan.run(server, "SET GLOBAL gtid_slave_pos = ''");
+                steps.add(new Step.Statement(server.key(), "SET GLOBAL gtid_slave_pos = ''"));
             }
         }
     }
@@ -153,10 +157,6 @@ final class ReplicationPlanner {
     private void join(Server replica) {
         Dialect dialect = replica.dialect();
         boolean isMariaDb = replica.version().isMariaDb();
-        if (!replica.channels().isEmpty()) {
-            plan.run(replica, dialect.stop("", ReplicationThreads.BOTH));
-        }
-        discardTransactions(replica);
         Positioning positioning = isMariaDb ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
         plan.run(
                 replica,

@@ -1,7 +1,9 @@
 package io.quorate.prepare;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
+import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.dialect.Dialect;
@@ -14,20 +16,22 @@ import java.util.Set;
 /**
  * A server as its administrator sees it.
  *
+ * @param probe what a node would see; read before everything else
  * @param canPersist whether the server has {@code SET PERSIST}, and loads those values when it starts
  * @param startsReadOnly empty if the server does not tell
- * @param replicaCount the connected readers of the binary log
+ * @param binlogReaders the host of each connected reader of the binary log
  * @param grants the privileges of each existing account that has one of the goal's user names
  * @param loginErrors why a login with the configured password failed, for each such account that this host may use
  */
 record Server(
         InstanceKey key,
+        Instance probe,
         ServerVersion version,
         ServerSettings settings,
         boolean canPersist,
         Optional<Boolean> startsReadOnly,
         List<Channel> channels,
-        int replicaCount,
+        List<String> binlogReaders,
         Map<AccountName, Privileges> grants,
         Map<AccountName, String> loginErrors,
         Set<AccountName> unverifiedAccounts,
@@ -41,26 +45,46 @@ record Server(
         }
     }
 
-    /** @param isRestartable false if the password was only given to {@code START REPLICA} */
+    /** @param isRestartable whether the channel provably has a stored password or certificate */
     record Channel(
             String name,
             InstanceKey source,
             long sourceId,
+            String sourceUuid,
             boolean usesGtids,
             boolean isRunning,
             boolean isRestartable) {}
 
     /**
      * @param userData the first table, routine or event outside the system schemas
-     * @param otherAccounts without the goal's accounts, and those that the installation creates for its own host
+     * @param definitions what the system schema holds, by description; read only for an empty server
      * @param loggedChange a logged transaction that does more than manage accounts; read only for an empty server
      */
     record Contents(
             Optional<String> userData,
-            Set<String> schemas,
-            Set<String> otherAccounts,
+            Map<String, Definition> definitions,
             boolean hasGtids,
             Optional<String> loggedChange) {}
+
+    /** @param value may contain a password's hash */
+    record Definition(Kind kind, Secret value) {
+        enum Kind {
+            COMMON,
+            /** Depends on the server's version, like the privileges of root. */
+            VERSIONED,
+            /** The password of an account with which the server's own host maintains the server. */
+            LOCAL,
+            /** Belongs to one of the goal's accounts, and so may differ until the grants are applied. */
+            PLANNED
+        }
+    }
+
+    /** Whether the settings let an application commit. */
+    boolean acceptsWrites() {
+        return isWritable()
+                && settings.settingThatRejectsWrites().isEmpty()
+                && !probe.semiSync().hasTooFewReplicas();
+    }
 
     String value(String variable) {
         return settings.value(variable).orElse("");
@@ -73,7 +97,7 @@ record Server(
 
     /** Whether applications or replicas may depend on the server. */
     boolean isInUse() {
-        return contents.userData().isPresent() || !channels.isEmpty() || replicaCount > 0;
+        return contents.userData().isPresent() || !channels.isEmpty() || replicaCount() > 0;
     }
 
     /** The address that replicas use. */
@@ -88,5 +112,9 @@ record Server(
     /** The name under which this version knows a variable of {@link ServerSettings}. */
     String nameOf(String variable) {
         return ServerSettings.nameOn(version, variable);
+    }
+
+    int replicaCount() {
+        return binlogReaders.size();
     }
 }

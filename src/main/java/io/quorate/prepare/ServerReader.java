@@ -1,13 +1,16 @@
 package io.quorate.prepare;
 
 import io.quorate.model.Grant.Scope;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.Accounts;
+import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.dialect.Dialect;
 import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.mysql.sql.SqlText;
@@ -22,20 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Reads one server. It changes nothing. */
 final class ServerReader {
-
-    private static final String SYSTEM_SCHEMAS = "('mysql', 'sys', 'information_schema', 'performance_schema')";
-    private static final int MAX_EVENTS = 100_000;
-
-    /** Events that manage accounts or load time zones, as an installation does, and the events that frame them. */
-    private static final Pattern INSTALLATION_EVENT = Pattern.compile(
-            "(?is)(use `[^`]*`; )?\\s*((CREATE|ALTER|DROP|RENAME)( OR REPLACE)? (USER|ROLE)|GRANT|REVOKE|FLUSH|BEGIN|COMMIT"
-                    + "|SET (PASSWORD|DEFAULT ROLE)|(TRUNCATE|ALTER) TABLE `?time_zone|(INSERT INTO|DELETE FROM) `?(time_zone|mysql\\b)).*"
-                    + "|table_id: \\d+ \\(mysql\\..*");
 
     private final Goal goal;
     private final AdminSessions sessions;
@@ -44,7 +36,19 @@ final class ServerReader {
     private final Map<String, String> variables;
     private final ServerVersion version;
 
-    ServerReader(Goal goal, AdminSessions sessions, InstanceKey key) throws SQLException {
+    static Fleet readAll(Goal goal, AdminSessions sessions) throws ServerException {
+        List<Server> servers = new ArrayList<>();
+        for (InstanceKey key : goal.servers()) {
+            try {
+                servers.add(new ServerReader(goal, sessions, key).read());
+            } catch (SQLException | IOException e) {
+                throw SqlErrors.toServerException(key, e, /* isPartial= */ false);
+            }
+        }
+        return new Fleet(servers);
+    }
+
+    private ServerReader(Goal goal, AdminSessions sessions, InstanceKey key) throws SQLException {
         this.goal = goal;
         this.sessions = sessions;
         this.key = key;
@@ -73,13 +77,17 @@ final class ServerReader {
                 .toList();
     }
 
-    Server read() throws SQLException, IOException {
+    private Server read() throws SQLException, IOException, ServerException {
         // Without these privileges, the server would hide tables and replicas, and so look unused.
-        Privileges own = new Privileges(column("SHOW GRANTS"));
-        if (!own.has("SELECT", Scope.GLOBAL) || !own.has("PROCESS", Scope.GLOBAL)) {
+        List<String> ownGrants = column("SHOW GRANTS");
+        Privileges own = new Privileges(ownGrants);
+        if (!own.has("SELECT", Scope.GLOBAL)
+                || !own.has("PROCESS", Scope.GLOBAL)
+                || ownGrants.stream().anyMatch(grant -> grant.startsWith("REVOKE SELECT"))) {
             throw SqlErrors.notSent("the administrator lacks SELECT or PROCESS ON *.*; use an account that has"
                     + " ALL PRIVILEGES ON *.* WITH GRANT OPTION");
         }
+        Instance probe = probe();
         boolean canPersist = value("persisted_globals_load").equals("ON");
         ServerSettings settings = new ServerSettings(
                 variables,
@@ -106,20 +114,21 @@ final class ServerReader {
                 }
             }
         }
-        int replicaCount = column("SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'")
-                .size();
+        List<String> binlogReaders =
+                column("SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'");
         return new Server(
                 key,
+                probe,
                 version,
                 settings,
                 canPersist,
                 startsReadOnly(settings),
-                channels(),
-                replicaCount,
+                channels(probe),
+                binlogReaders,
                 grants,
                 loginErrors,
                 unverified,
-                contents());
+                new ContentsReader(goal, session, version, settings).read());
     }
 
     /** A server tells where the value came from, but forgets the option file's value after {@code SET GLOBAL}. */
@@ -137,10 +146,29 @@ final class ServerReader {
                 .findFirst();
     }
 
-    private List<Channel> channels() throws SQLException {
-        List<String> withoutPassword = version.isMariaDb()
-                ? List.of()
-                : column("SELECT channel_name FROM mysql.slave_master_info WHERE user_password = '' AND ssl_cert = ''");
+    private Instance probe() throws SQLException, ServerException {
+        try (ServerGateway gateway = sessions.newGateway(key)) {
+            Instance probe = gateway.probe();
+            if (!probe.impairments().queryErrors().isEmpty()
+                    || probe.gtid().executed().isEmpty()) {
+                throw SqlErrors.notSent("its GTIDs or its replication state cannot be read "
+                        + probe.impairments().queryErrors().values()
+                        + "; use an account that has ALL PRIVILEGES ON *.*");
+            }
+            if (!value("server_id").equals(Long.toString(probe.serverId()))
+                    || !value("server_uuid").equals(probe.serverUuid())) {
+                throw SqlErrors.notSent("several servers answer at this address; name each server, not a proxy");
+            }
+            return probe;
+        }
+    }
+
+    private List<Channel> channels(Instance probe) throws SQLException {
+        List<String> withPassword =
+                version.isMariaDb() || value("source_info_repository").equals("FILE")
+                        ? List.of()
+                        : column(
+                                "SELECT channel_name FROM mysql.slave_master_info WHERE user_password <> '' OR ssl_cert <> ''");
         List<Channel> channels = new ArrayList<>();
         for (Row row : session.query(Dialect.of(version).replicationStatus().get(0))) {
             String name = channelName(row);
@@ -149,67 +177,20 @@ final class ServerReader {
                     new InstanceKey(row.textOrEmpty("source_host", "master_host"), (int)
                             row.numberOrZero("source_port", "master_port")),
                     row.numberOrZero("source_server_id", "master_server_id"),
+                    row.textOrEmpty("source_uuid", "master_uuid"),
                     row.isYes("auto_position") || row.textOrEmpty("using_gtid").endsWith("_Pos"),
                     isRunning(row),
-                    !withoutPassword.contains(name)));
+                    version.isMariaDb() || (withPassword.contains(name) && !probe.losesAccountOnStop(name))));
         }
         return channels;
     }
 
-    static String channelName(Row status) {
+    private static String channelName(Row status) {
         return status.textOrEmpty("channel_name", "connection_name");
     }
 
-    static boolean isRunning(Row status) {
+    private static boolean isRunning(Row status) {
         return status.isYes("replica_io_running", "slave_io_running")
                 && status.isYes("replica_sql_running", "slave_sql_running");
-    }
-
-    private Server.Contents contents() throws SQLException {
-        Optional<String> userData = Optional.empty();
-        for (String kind : List.of("table", "routine", "event")) {
-            if (userData.isEmpty()) {
-                userData = Row.firstOf(session.query(
-                        "SELECT CONCAT('the %1$s ', %1$s_schema, '.', %1$s_name) FROM information_schema.%1$ss WHERE %1$s_schema NOT IN %2$s LIMIT 1"
-                                .formatted(kind, SYSTEM_SCHEMAS)));
-            }
-        }
-        Set<String> ownUsers = goal.accounts().stream().map(Goal.Account::user).collect(Collectors.toSet());
-        Set<String> otherAccounts = session.query("SELECT user, host FROM mysql.user").stream()
-                .map(row -> new AccountName(row.textOrEmpty("user"), row.textOrEmpty("host")))
-                .filter(name -> !ownUsers.contains(name.user()) && !name.host().equalsIgnoreCase(value("hostname")))
-                .map(AccountName::toString)
-                .collect(Collectors.toSet());
-        String gtids = String.join(
-                        "", column(version.isMariaDb() ? "SELECT @@gtid_current_pos" : "SELECT @@global.gtid_executed"))
-                + value("gtid_binlog_pos");
-        boolean isExamined = goal.replicates() && userData.isEmpty() && !gtids.isEmpty();
-        return new Server.Contents(
-                userData,
-                Set.copyOf(column("SELECT schema_name FROM information_schema.schemata WHERE schema_name NOT IN "
-                        + SYSTEM_SCHEMAS)),
-                otherAccounts,
-                !gtids.isEmpty(),
-                isExamined ? loggedChange() : Optional.empty());
-    }
-
-    /** Names the place of the change and not its text, which could contain a password. */
-    private Optional<String> loggedChange() throws SQLException {
-        if (!value("log_bin").equals("ON") || !value("gtid_purged").isEmpty()) {
-            return Optional.of("transactions that are not in its binary log");
-        }
-        for (String file : column("SHOW BINARY LOGS")) {
-            List<Row> events = session.query("SHOW BINLOG EVENTS IN " + SqlText.quote(file) + " LIMIT " + MAX_EVENTS);
-            for (Row event : events) {
-                if (Set.of("Query", "Table_map").contains(event.textOrEmpty("event_type"))
-                        && (events.size() == MAX_EVENTS
-                                || !INSTALLATION_EVENT
-                                        .matcher(event.textOrEmpty("info"))
-                                        .matches())) {
-                    return Optional.of("the transaction at " + file + ":" + event.textOrEmpty("pos"));
-                }
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.prepare;
 
 import io.quorate.model.ServerSettings;
 import io.quorate.model.SettingRule;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.prepare.Plan.Remedy;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -27,7 +28,6 @@ final class SettingPlanner {
     }
 
     void plan() {
-        Set<String> uuids = new HashSet<>();
         Set<Long> newServerIds = new HashSet<>();
         fleet.servers().stream()
                 .filter(fleet::isInUse)
@@ -39,7 +39,7 @@ final class SettingPlanner {
                     || goal.replicates()
                     || cluster.stream().anyMatch(server -> server.settings().isOn("rpl_semi_sync_source_enabled"));
             for (Server server : cluster) {
-                refuseUnsupported(server, uuids);
+                refuseUnsupported(server);
                 planServerId(server, serverIds);
                 planReportHost(server);
                 for (SettingRule rule : SettingRule.values()) {
@@ -54,12 +54,7 @@ final class SettingPlanner {
         }
     }
 
-    private void refuseUnsupported(Server server, Set<String> uuids) {
-        String uuid = server.value("server_uuid");
-        if (!uuid.isEmpty() && !uuids.add(uuid)) {
-            plan.refusals.add(server.key() + " has the server_uuid of another named server, as after copying a data"
-                    + " directory; stop the copy, delete its auto.cnf, and start it again");
-        }
+    private void refuseUnsupported(Server server) {
         if (!server.value("group_replication_group_name").isEmpty()) {
             plan.refusals.add(server.key() + " is configured for Group Replication, which manages read_only itself;"
                     + " create the account by hand, as docs/reference/prepare.md describes");
@@ -71,6 +66,13 @@ final class SettingPlanner {
         long id = Long.parseLong(server.value("server_id"));
         if (id > (fleet.isInUse(server) ? 0 : 1) && takenIds.add(id)) {
             plan.option(server, "server_id", Long.toString(id));
+            String persisted = server.settings().persisted().get("server_id");
+            if (persisted != null
+                    && !persisted.equals(Long.toString(id))
+                    && (isUsed(Long.parseLong(persisted)) || !takenIds.add(Long.parseLong(persisted)))) {
+                plan.lack(server, Remedy.STEPS, "a unique server_id after a restart (persisted: " + persisted + ")");
+                plan.run(server, "SET PERSIST_ONLY server_id = " + id);
+            }
             return;
         }
         // Derived from the address, so that a dry run, the real run and a repeat all choose the same ID.
@@ -91,7 +93,7 @@ final class SettingPlanner {
     private void planReportHost(Server server) {
         if (!server.value("report_host").isEmpty()) {
             plan.option(server, "report_host", server.value("report_host"));
-        } else if (goal.needsReportHost()) {
+        } else if (goal.ownName() == OwnNameSource.REPORT_HOST) {
             change(server, "report_host", server.key().host(), /* isDynamic= */ false);
         }
     }
@@ -170,8 +172,21 @@ final class SettingPlanner {
         }
         // A co-primary, or a server whose source was not named, may be the one to which applications write.
         if (server.isWritable() && fleet.sourceOf(server).isPresent() && !fleet.isInRing(server)) {
-            plan.lack(server, Remedy.STEPS, "read_only = ON, as a replica");
-            plan.run(server, "SET GLOBAL read_only = ON");
+            Optional<String> sign = fleet.signOfPromotion(server);
+            if (sign.isPresent()) {
+                plan.lack(
+                        server,
+                        Remedy.OPERATOR,
+                        "a clear role: it is writable and has a source, but " + sign.get()
+                                + ". If it is the primary, run "
+                                + server.dialect()
+                                        .resetReplicaAll(
+                                                server.channels().get(0).name())
+                                + " there; otherwise run SET GLOBAL read_only = ON");
+            } else {
+                plan.lack(server, Remedy.STEPS, "read_only = ON, as a replica");
+                plan.steps.add(new Step.SetReplicaReadOnly(server.key()));
+            }
         }
         server.settings()
                 .settingThatRejectsWrites()

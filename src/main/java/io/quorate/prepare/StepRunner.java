@@ -1,43 +1,78 @@
 package io.quorate.prepare;
 
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.dialect.Dialect;
 import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/** Executes the steps of a plan. */
+/** Executes the steps of a plan. It sends each statement once, and reads the servers again before a risky one. */
 final class StepRunner {
-
-    private static final Duration WAIT_LIMIT = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 50;
 
     /** A syntax error, a string that is too long, and a wrong value: their messages quote part of the statement. */
     private static final Set<Integer> ERRORS_THAT_QUOTE = Set.of(1064, 1470, 1525);
 
+    private final Goal goal;
     private final AdminSessions sessions;
     private final Fleet fleet;
+    private final List<GtidSwitch> switches = new ArrayList<>();
 
-    StepRunner(AdminSessions sessions, Fleet fleet) {
+    /** @param fleet the reading from which the steps were planned */
+    StepRunner(Goal goal, AdminSessions sessions, Fleet fleet) {
+        this.goal = goal;
         this.sessions = sessions;
         this.fleet = fleet;
     }
 
-    void run(Step step) throws SQLException, InterruptedException {
+    void run(Step step) throws SQLException, ServerException, InterruptedException {
+        InstanceKey key = step.server();
         if (step instanceof Step.Statement statement) {
             execute(statement);
-        } else if (step instanceof Step.AwaitSource wait) {
-            awaitSource(wait);
+        } else if (step instanceof Step.Watch wait) {
+            watch(wait);
+        } else if (step instanceof Step.SwitchToGtids change) {
+            GtidSwitch gtidSwitch = new GtidSwitch(sessions, fleet.server(key), change);
+            switches.add(gtidSwitch);
+            gtidSwitch.run();
+        } else if (step instanceof Step.Checked checked) {
+            Optional<String> obstacle = checked.obstacle(fleet, ServerReader.readAll(goal, sessions));
+            if (obstacle.isPresent()) {
+                throw SqlErrors.notSent(obstacle.get());
+            }
+            if (!step.isComment()) {
+                query(key, step.text());
+            }
         } else {
-            Deadline deadline = Deadline.in(WAIT_LIMIT);
-            while (query(step.server(), "SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'").stream()
-                    .anyMatch(row -> row.isYes("value"))) {
-                pause(deadline, "a transaction without a GTID is still running");
+            Deadline deadline = Deadline.in(ChannelWatch.WAIT_LIMIT);
+            while (query(key, "SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'").stream()
+                    .noneMatch(row -> row.textOrEmpty("value").equals("0"))) {
+                ChannelWatch.pause(deadline, "a transaction without a GTID may still be running");
+            }
+        }
+    }
+
+    /** Restores the channels that this run has left broken, and returns a sentence about each. */
+    List<String> undo() throws InterruptedException {
+        List<String> results = new ArrayList<>();
+        for (GtidSwitch gtidSwitch : switches) {
+            gtidSwitch.undoIfBroken().ifPresent(results::add);
+        }
+        return results;
+    }
+
+    private void watch(Step.Watch step) throws SQLException, ServerException, InterruptedException {
+        try (ChannelWatch watch = ChannelWatch.of(sessions, step.server(), step.channel(), step.source())) {
+            if (step instanceof Step.CompareGtids) {
+                watch.requireNoGap();
+            } else if (step instanceof Step.AwaitProgress) {
+                watch.awaitProgress();
+            } else {
+                watch.awaitCaughtUp();
             }
         }
     }
@@ -56,56 +91,7 @@ final class StepRunner {
         }
     }
 
-    private void awaitSource(Step.AwaitSource wait) throws SQLException, InterruptedException {
-        Deadline deadline = Deadline.in(WAIT_LIMIT);
-        BinlogCoordinates target = query(
-                        wait.source(), dialect(wait.source()).binlogPosition().get(0))
-                .stream()
-                .map(row -> BinlogCoordinates.binary(row.textOrEmpty("file"), row.numberOrZero("position")))
-                .findFirst()
-                .orElseThrow(() -> SqlErrors.notSent("its source " + wait.source() + " has no binary log"));
-        while (true) {
-            Row status = query(
-                            wait.server(),
-                            dialect(wait.server()).replicationStatus().get(0))
-                    .stream()
-                    .filter(row -> ServerReader.channelName(row).equals(wait.channel()))
-                    .findFirst()
-                    .orElseThrow(() -> SqlErrors.notSent("its replication channel was removed"));
-            // The applier's message is not shown, because it quotes a statement that could contain a password.
-            if (status.isYes("last_sql_errno")) {
-                throw SqlErrors.notSent("replication stopped with error " + status.textOrEmpty("last_sql_errno")
-                        + "; see its replica status");
-            }
-            if (status.isYes("last_io_errno")) {
-                throw SqlErrors.notSent("replication cannot connect: " + status.textOrEmpty("last_io_error"));
-            }
-            BinlogCoordinates applied = BinlogCoordinates.binary(
-                    status.textOrEmpty("relay_source_log_file", "relay_master_log_file"),
-                    status.numberOrZero("exec_source_log_pos", "exec_master_log_pos"));
-            if (ServerReader.isRunning(status) && !applied.isEmpty() && !target.isAfter(applied)) {
-                return;
-            }
-            pause(deadline, "it has not caught up with " + wait.source());
-        }
-    }
-
-    private static void pause(Deadline deadline, String obstacle) throws SQLException, InterruptedException {
-        if (deadline.isExpired()) {
-            throw SqlErrors.notSent(obstacle + " after " + deadline.limit().toSeconds() + " seconds");
-        }
-        Thread.sleep(POLL_MILLIS);
-    }
-
     private List<Row> query(InstanceKey server, String sql) throws SQLException {
         return sessions.to(server).query(sql);
-    }
-
-    private Dialect dialect(InstanceKey key) {
-        return fleet.servers().stream()
-                .filter(server -> server.key().equals(key))
-                .findFirst()
-                .orElseThrow()
-                .dialect();
     }
 }

@@ -163,6 +163,9 @@ class PrepareLiveIT {
         whileWriting(() -> prepare.on(servers, "--yes", "--enable-gtids").expect(3));
 
         prepare.copyOptionFilesAndRestart(servers);
+        // A replica that started before its source would retry only after a minute.
+        servers.get(1).replication().reconnect();
+        await().atMost(TIMEOUT).until(() -> servers.get(1).replication().isRunning());
         assertThat(servers).allMatch(SandboxServer::reportsReadOnly);
         assertThat(servers)
                 .allSatisfy(server ->

@@ -3,10 +3,14 @@ package io.quorate.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Grant;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.Topologies;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Plans for topologies that are costly to start. */
 class PreparePlanTest {
+
+    private static final String OTHER_UUID = "99999999-9999-9999-9999-999999999999";
 
     /** Server {@code dbN} is in use and has no accounts yet. A source of 0 means none. */
     private static Server server(int number, String version, int source, int replicaCount, String... variables) {
@@ -29,32 +35,42 @@ class PreparePlanTest {
         }
         return new Server(
                 key(number),
+                probe(number, source, values.getOrDefault("probe", "")),
                 ServerVersion.parse(version, ""),
                 new ServerSettings(values, persisted),
                 true,
                 Optional.of(true),
-                source == 0 ? List.of() : List.of(new Server.Channel("", key(source), 0, true, true, true)),
-                replicaCount,
+                source == 0 ? List.of() : List.of(new Server.Channel("", key(source), 0, "", true, true, true)),
+                Collections.nCopies(replicaCount, "host"),
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                new Server.Contents(
-                        Optional.of("the table shop.orders"), Set.of("shop"), Set.of(), true, Optional.empty()));
+                new Server.Contents(Optional.of("the table shop.orders"), Map.of(), true, Optional.empty()));
+    }
+
+    private static Instance probe(int number, int source, String keywords) {
+        String text = (source == 0 ? "" : "db" + source + "\n+ ") + "db" + number + " " + keywords;
+        return Topologies.parse(text)
+                .member(key(number))
+                .orElseThrow()
+                .instance()
+                .orElseThrow();
     }
 
     private static Server empty(Server server) {
         return new Server(
                 server.key(),
+                server.probe(),
                 server.version(),
                 server.settings(),
                 true,
                 server.startsReadOnly(),
                 server.channels(),
-                server.replicaCount(),
+                server.binlogReaders(),
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                new Server.Contents(Optional.empty(), Set.of(), Set.of(), false, Optional.empty()));
+                new Server.Contents(Optional.empty(), Map.of(), false, Optional.empty()));
     }
 
     private static InstanceKey key(int number) {
@@ -66,7 +82,7 @@ class PreparePlanTest {
                 new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of(Grant.DEFINER, Grant.Scope.GLOBAL));
         List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
         return Plan.of(
-                new Goal(keys, account, Optional.empty(), false, true, Goal.Gtids.REPORT, false),
+                new Goal(keys, account, Optional.empty(), OwnNameSource.HOSTNAME, true, Goal.Gtids.REPORT, false),
                 new Fleet(List.of(servers)));
     }
 
@@ -110,8 +126,14 @@ class PreparePlanTest {
         Fleet fleet =
                 new Fleet(List.of(empty(server(1, "8.4.2", 0, 1, "read_only=ON")), empty(server(2, "8.4.2", 1, 0))));
         Goal.Account account = new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of());
-        Goal goal =
-                new Goal(List.of(key(1), key(2)), account, Optional.of(account), false, false, Goal.Gtids.REPORT, true);
+        Goal goal = new Goal(
+                List.of(key(1), key(2)),
+                account,
+                Optional.of(account),
+                OwnNameSource.HOSTNAME,
+                false,
+                Goal.Gtids.REPORT,
+                true);
 
         assertThat(steps(Plan.of(goal, fleet), "SET"))
                 .filteredOn(step -> step.contains("read_only"))
@@ -163,5 +185,72 @@ class PreparePlanTest {
                 .singleElement()
                 .asString()
                 .contains("db2", "auto.cnf");
+    }
+
+    @Test
+    void refusesServersThatANodeWouldTakeForOne() {
+        assertThat(refusals("hostname=a", "hostname=b")).isEmpty();
+        assertThat(refusals("hostname=a", "hostname=A")).hasSize(1);
+        assertThat(refusals("report_host=db1", "report_host=db2")).isEmpty();
+        assertThat(refusals("report_host=a", "report_host=a")).hasSize(1);
+        assertThat(refusals("report_host=", "report_host=db1")).hasSize(1);
+    }
+
+    private static List<String> refusals(String onPrimary, String onReplica) {
+        return plan(server(1, "8.4.2", 0, 1, onPrimary), server(2, "8.4.2", 1, 0, onReplica)).refusals;
+    }
+
+    @Test
+    void refusesOneServerIdOnlyForRelatedClusters() {
+        Server primary = server(1, "8.4.2", 0, 0, "probe=gtid=1-9");
+        assertThat(plan(primary, server(2, "8.4.2", 0, 0, "server_id=1", "probe=gtid=1-5")).refusals)
+                .hasSize(1);
+        assertThat(plan(primary, server(2, "8.4.2", 0, 0, "server_id=1", "probe=gtid=" + OTHER_UUID + ":1")).refusals)
+                .isEmpty();
+    }
+
+    @Test
+    void correctsAServerIdThatWouldBeADuplicateAfterARestart() {
+        Plan plan = plan(server(1, "8.4.2", 0, 1), server(2, "8.4.2", 1, 0, "persisted.server_id=1"));
+        assertThat(steps(plan, "SET PERSIST")).containsExactly("db2: SET PERSIST_ONLY server_id = 2");
+    }
+
+    @Test
+    void reportsTheGapThatANodeWouldFind() {
+        Plan plan = plan(
+                server(1, "8.4.2", 0, 1, "probe=gtid=" + OTHER_UUID + ":1-9"),
+                server(2, "8.4.2", 1, 0, "probe=gtid=" + OTHER_UUID + ":1-3:5-9"));
+        assertThat(plan.lacks)
+                .filteredOn(lack -> lack.remedy() == Plan.Remedy.OPERATOR)
+                .extracting(Plan.Lack::server)
+                .containsExactly(key(2));
+    }
+
+    @Test
+    void resetsNoBinaryLogThatHasGainedATransactionOrAReader() {
+        Step.Checked reset = new Step.ResetBinaryLogs(key(1), "RESET MASTER");
+        Fleet planned = fleet(server(1, "8.4.2", 0, 0, "probe=gtid=1-2"));
+        assertThat(reset.obstacle(planned, planned)).isEmpty();
+        assertThat(reset.obstacle(planned, fleet(server(1, "8.4.2", 0, 0, "probe=gtid=1-3"))))
+                .isPresent();
+        assertThat(reset.obstacle(planned, fleet(server(1, "8.4.2", 0, 1, "probe=gtid=1-2"))))
+                .isPresent();
+    }
+
+    @Test
+    void changesReadOnlyOnNeitherServerAfterATakeover() {
+        Server replica = server(2, "8.4.2", 1, 0, "read_only=OFF", "probe=gtid=1-2");
+        Fleet planned = fleet(server(1, "8.4.2", 0, 1, "probe=gtid=1-2"), replica);
+        Fleet current = fleet(server(1, "8.4.2", 0, 1, "probe=gtid=1-2", "read_only=ON"), replica);
+        assertThat(new Step.SetReplicaReadOnly(key(2)).obstacle(planned, planned))
+                .isEmpty();
+        assertThat(new Step.SetReplicaReadOnly(key(2)).obstacle(planned, current))
+                .isPresent();
+        assertThat(new Step.SetPrimaryWritable(key(1)).obstacle(planned, current))
+                .isPresent();
+    }
+
+    private static Fleet fleet(Server... servers) {
+        return new Fleet(List.of(servers));
     }
 }

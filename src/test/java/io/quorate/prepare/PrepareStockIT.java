@@ -15,6 +15,9 @@ import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -174,7 +177,7 @@ class PrepareStockIT {
 
     /** The servers start with GTIDs, so each has logged the creation of its administrator under its own UUID. */
     @Test
-    void refusesWhatIsUnsafeAndResumesAfterAFailure() throws IOException {
+    void refusesWhatIsUnsafeAndResumesAfterAFailure() throws IOException, SQLException {
         start(
                 ServerSpec.stock(ServerDistribution.MYSQL_8_4)
                         .with("gtid-mode=ON", "enforce-gtid-consistency=ON", "report-host=127.0.0.1"),
@@ -194,15 +197,20 @@ class PrepareStockIT {
         second.execute("DROP USER app", "CREATE USER copier IDENTIFIED BY 'another'");
         assertRefused("ReplicationPassword");
         second.execute("DROP USER copier", "REVOKE SHUTDOWN ON *.* FROM admin");
+        assertRefused("'admin'@'%'");
+        second.execute("GRANT SHUTDOWN ON *.* TO admin WITH GRANT OPTION");
 
-        // The first server is done before the administrator's GRANT fails on the second.
-        assertThat(replicate("--yes", "--replication-host", "db.invalid")
-                        .expect(1)
-                        .output())
-                .contains(second.key() + " failed at: GRANT");
+        // The first server is done before the statement times out on the second.
+        try (Connection connection = second.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("LOCK INSTANCE FOR BACKUP");
+            assertThat(replicate("--yes", "--replication-host", "db.invalid")
+                            .expect(1)
+                            .output())
+                    .contains(second.key() + " failed at: CREATE USER");
+        }
         assertThat(servers.get(0).queryOne("SELECT COUNT(*) FROM mysql.user WHERE user = 'copier'"))
                 .contains("1");
-        second.execute("GRANT SHUTDOWN ON *.* TO admin WITH GRANT OPTION");
 
         // The replica is configured, but its login fails.
         assertThat(replicate("--yes", "--replication-host", "db.invalid")

@@ -194,7 +194,7 @@ public final class PrepareCommand implements Callable<Integer> {
                         accountHosts,
                         grants),
                 replicationAccount,
-                settings.nameResolution().ownName() == MySqlSettings.NameResolution.OwnNameSource.REPORT_HOST,
+                settings.nameResolution().ownName(),
                 features.contains(Feature.DURABILITY)
                         && !config.get(DurabilityKeys.DURABILITY).equals("async"),
                 enablesGtids ? Goal.Gtids.ENABLE : withoutFlag,
