@@ -2,8 +2,10 @@ package io.quorate.prepare;
 
 import io.quorate.model.Grant.Privilege;
 import io.quorate.model.Privileges;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
 import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.sql.SqlText;
 import io.quorate.prepare.Goal.Account;
 import io.quorate.prepare.Plan.Remedy;
@@ -12,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plans accounts and grants, so that no server gets a transaction that the rest of its cluster lacks. */
+/** Plans accounts, grants and the write probe's table, so that no server gets an errant transaction. */
 final class AccountPlanner {
 
     private final Goal goal;
@@ -68,6 +70,13 @@ final class AccountPlanner {
                         .forEach(clause -> plan.lack(server, Remedy.STEPS, clause + " for " + name));
             }
         });
+        if (lacksProbeTable(server)) {
+            plan.lack(server, Remedy.STEPS, "the table " + goal.probeTable().orElseThrow() + ", for test writes");
+        } else if (goal.probeTable().isPresent() && !server.contents().hasProbeTable()) {
+            plan.notes.add(
+                    server.key()
+                            + " is unused, and stays empty. It gets the table for test writes with a copy of another server, or from a later run.");
+        }
         goal.replicationAccount()
                 .flatMap(account -> ReplicationCredentials.of(account.user(), account.password())
                         .passwordRejectionReason(server.version()))
@@ -83,6 +92,13 @@ final class AccountPlanner {
                 .toList();
     }
 
+    /** An unused server stays empty, so that {@code add-replica} accepts it without {@code --erase}. */
+    private boolean lacksProbeTable(Server server) {
+        return goal.probeTable().isPresent()
+                && !server.contents().hasProbeTable()
+                && (goal.replicates() || fleet.isInUse(server));
+    }
+
     private boolean lacksGrants(Server server) {
         return accounts.entrySet().stream()
                 .anyMatch(entry ->
@@ -91,7 +107,9 @@ final class AccountPlanner {
 
     private void planCluster(List<Server> cluster) {
         Server root = cluster.get(0);
-        List<Server> lacking = cluster.stream().filter(this::lacksGrants).toList();
+        List<Server> lacking = cluster.stream()
+                .filter(server -> lacksGrants(server) || lacksProbeTable(server))
+                .toList();
         if (lacking.isEmpty()) {
             return;
         }
@@ -115,8 +133,9 @@ final class AccountPlanner {
     private boolean canReplicateAccounts(List<Server> cluster) {
         Server root = cluster.get(0);
         return !root.version().isMariaDb()
-                && root.isWritable()
+                && root.acceptsWrites()
                 && root.replicaCount() > 0
+                && cluster.stream().noneMatch(server -> lacksProbeTable(server) && isFiltered(server))
                 && cluster.stream()
                         .allMatch(server -> server.channels().stream().allMatch(Server.Channel::isRunning))
                 && cluster.stream()
@@ -125,6 +144,11 @@ final class AccountPlanner {
                                 .count()
                         == 1
                 && cluster.stream().map(this::allPrivileges).distinct().count() == 1;
+    }
+
+    private static boolean isFiltered(Server server) {
+        return !server.probe().binaryLog().filter().isEmpty()
+                || server.probe().channels().stream().anyMatch(ReplicationChannel::isFiltered);
     }
 
     private List<Privilege> allPrivileges(Server server) {
@@ -147,11 +171,12 @@ final class AccountPlanner {
     private void planUnlogged(Server server) {
         if (refusesAdministrator(server)) {
             plan.refusals.add(
-                    server.key() + " has super_read_only=ON, and cannot get its accounts by replication;"
+                    server.key() + " has super_read_only=ON, and cannot get what it lacks by replication;"
                             + " run SET GLOBAL super_read_only = OFF there, which leaves read_only on, and restore it afterwards");
         }
         if (fleet.hasUnnamedReplicas(server)) {
-            plan.notes.add(server.key() + " has replicas that were not named. They do not get the accounts.");
+            plan.notes.add(
+                    server.key() + " has replicas that were not named. They do not get the accounts and tables.");
         }
         planStatements(server, List.of(server), /* isLogged= */ false);
     }
@@ -173,5 +198,12 @@ final class AccountPlanner {
             }
             clauses.forEach(clause -> plan.run(target, "GRANT " + clause + " TO " + name));
         });
+        if (lacking.stream().anyMatch(this::lacksProbeTable)) {
+            WriteProbeTable table = goal.probeTable().orElseThrow();
+            plan.run(target, table.createSchemaSql());
+            // Filters judge DDL by the default schema. A replica that skipped only the schema would stop at the table.
+            plan.run(target, "USE " + SqlText.identifier(table.name().schema()));
+            plan.run(target, table.createTableSql());
+        }
     }
 }

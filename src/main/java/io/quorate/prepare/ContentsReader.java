@@ -3,6 +3,7 @@ package io.quorate.prepare;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
+import io.quorate.mysql.TableName;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
@@ -52,14 +53,10 @@ record ContentsReader(Goal goal, Session session, ServerVersion version, ServerS
     }
 
     Server.Contents read() throws SQLException {
-        Optional<String> userData = Optional.empty();
-        for (String kind : List.of("table", "routine", "event")) {
-            if (userData.isEmpty()) {
-                userData = Row.firstOf(session.query(
-                        "SELECT CONCAT('the %1$s ', %1$s_schema, '.', %1$s_name) FROM information_schema.%1$ss WHERE %1$s_schema NOT IN %2$s LIMIT 1"
-                                .formatted(kind, SYSTEM_SCHEMAS)));
-            }
-        }
+        boolean hasProbeTable = goal.probeTable().isPresent()
+                && !column("SELECT 1 FROM information_schema.tables WHERE " + isProbeTable())
+                        .isEmpty();
+        Optional<String> userData = userData(hasProbeTable);
         String gtids = String.join(
                         "", column(version.isMariaDb() ? "SELECT @@gtid_current_pos" : "SELECT @@global.gtid_executed"))
                 + value("gtid_binlog_pos");
@@ -67,8 +64,31 @@ record ContentsReader(Goal goal, Session session, ServerVersion version, ServerS
         return new Server.Contents(
                 userData,
                 isExamined ? definitions() : Map.of(),
+                hasProbeTable,
                 !gtids.isEmpty(),
                 isExamined && !gtids.isEmpty() ? loggedChange() : Optional.empty());
+    }
+
+    private String isProbeTable() {
+        TableName name = goal.probeTable().orElseThrow().name();
+        return "(table_schema = " + SqlText.quote(name.schema()) + " AND table_name = " + SqlText.quote(name.name())
+                + ")";
+    }
+
+    private Optional<String> userData(boolean hasProbeTable) throws SQLException {
+        boolean hasEmptyProbeTable = hasProbeTable
+                && column("SELECT 1 FROM " + goal.probeTable().orElseThrow() + " LIMIT 1")
+                        .isEmpty();
+        for (String kind : List.of("table", "routine", "event")) {
+            String exception = kind.equals("table") && hasEmptyProbeTable ? " AND NOT " + isProbeTable() : "";
+            Optional<String> found = Row.firstOf(session.query(
+                    "SELECT CONCAT('the %1$s ', %1$s_schema, '.', %1$s_name) FROM information_schema.%1$ss WHERE %1$s_schema NOT IN %2$s%3$s LIMIT 1"
+                            .formatted(kind, SYSTEM_SCHEMAS, exception)));
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Names the place of the change and not its text, which could contain a password. */
@@ -96,9 +116,15 @@ record ContentsReader(Goal goal, Session session, ServerVersion version, ServerS
         for (Row schema : session.query(
                 "SELECT schema_name, default_collation_name FROM information_schema.schemata WHERE schema_name NOT IN "
                         + SYSTEM_SCHEMAS)) {
+            String name = schema.texts(2).get(0);
+            boolean isPlanned = goal.probeTable()
+                    .filter(table -> table.name().schema().equals(name))
+                    .isPresent();
             definitions.put(
-                    "the schema " + schema.texts(2).get(0),
-                    definition(Kind.COMMON, schema.texts(2).get(1)));
+                    "the schema " + name,
+                    definition(
+                            isPlanned ? Kind.PLANNED : Kind.COMMON,
+                            schema.texts(2).get(1)));
         }
         for (String table : column(
                 "SELECT table_name FROM information_schema.tables WHERE table_schema = 'mysql' AND table_type = 'BASE TABLE'")) {

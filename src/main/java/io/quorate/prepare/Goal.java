@@ -4,6 +4,7 @@ import io.quorate.model.Grant;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.mysql.WriteProbeTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param servers in the order of the command line
  * @param ownName the name by which a node identifies a server
  * @param needsDurability whether the configuration asks for lossless clusters
+ * @param probeTable empty unless nodes send test writes
  */
 public record Goal(
         List<InstanceKey> servers,
@@ -23,7 +25,8 @@ public record Goal(
         OwnNameSource ownName,
         boolean needsDurability,
         Gtids gtids,
-        boolean replicates) {
+        boolean replicates,
+        Optional<WriteProbeTable> probeTable) {
 
     /**
      * @param passwordKey the configuration key that holds the password

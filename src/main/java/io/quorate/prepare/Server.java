@@ -56,13 +56,14 @@ record Server(
             boolean isRestartable) {}
 
     /**
-     * @param userData the first table, routine or event outside the system schemas
+     * @param userData the first table, routine or event outside the system schemas, except an empty write probe table
      * @param definitions what the system schema holds, by description; read only for an empty server
      * @param loggedChange a logged transaction that does more than manage accounts; read only for an empty server
      */
     record Contents(
             Optional<String> userData,
             Map<String, Definition> definitions,
+            boolean hasProbeTable,
             boolean hasGtids,
             Optional<String> loggedChange) {}
 
@@ -74,7 +75,7 @@ record Server(
             VERSIONED,
             /** The password of an account with which the server's own host maintains the server. */
             LOCAL,
-            /** Belongs to one of the goal's accounts, and so may differ until the grants are applied. */
+            /** The plan supplies it, so it may differ until the plan is applied. */
             PLANNED
         }
     }

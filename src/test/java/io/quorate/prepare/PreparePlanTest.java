@@ -45,7 +45,7 @@ class PreparePlanTest {
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                new Server.Contents(Optional.of("the table shop.orders"), Map.of(), true, Optional.empty()));
+                new Server.Contents(Optional.of("the table shop.orders"), Map.of(), false, true, Optional.empty()));
     }
 
     private static Instance probe(int number, int source, String keywords) {
@@ -70,7 +70,7 @@ class PreparePlanTest {
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                new Server.Contents(Optional.empty(), Map.of(), false, Optional.empty()));
+                new Server.Contents(Optional.empty(), Map.of(), false, false, Optional.empty()));
     }
 
     private static InstanceKey key(int number) {
@@ -82,7 +82,15 @@ class PreparePlanTest {
                 new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of(Grant.DEFINER, Grant.Scope.GLOBAL));
         List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
         return Plan.of(
-                new Goal(keys, account, Optional.empty(), OwnNameSource.HOSTNAME, true, Goal.Gtids.REPORT, false),
+                new Goal(
+                        keys,
+                        account,
+                        Optional.empty(),
+                        OwnNameSource.HOSTNAME,
+                        true,
+                        Goal.Gtids.REPORT,
+                        false,
+                        Optional.empty()),
                 new Fleet(List.of(servers)));
     }
 
@@ -133,7 +141,8 @@ class PreparePlanTest {
                 OwnNameSource.HOSTNAME,
                 false,
                 Goal.Gtids.REPORT,
-                true);
+                true,
+                Optional.empty());
 
         assertThat(steps(Plan.of(goal, fleet), "SET"))
                 .filteredOn(step -> step.contains("read_only"))

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code quorate prepare} on servers that a careless run would harm. The tests share two servers of each flavor. */
+@SuppressWarnings("NullAway.Init") // Each test calls use().
 class PrepareSafetyIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -278,5 +279,22 @@ class PrepareSafetyIT {
                 .expect(1);
         assertThat(first.reportsReadOnly()).isFalse();
         assertThat(first.replication().source()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    void addsTheWriteProbeTableToAPreparedCluster(ServerDistribution distribution) throws IOException {
+        use(distribution);
+        prepare.on(servers, "--yes", "--with", "write-probe").expect(0);
+        prepare.on(servers, "--yes", "--replicate").expect(0);
+        assertThat(servers).noneMatch(PrepareStockIT::hasProbeTable);
+        prepare.settings.put("ReplacePrimaryThatCannotWrite", true);
+
+        prepare.on(servers, "--yes").expect(0);
+
+        assertThat(servers).allMatch(PrepareStockIT::hasProbeTable);
+        assertThat(executed(second)).isEqualTo(executed(first));
+        assertThat(prepare.on(servers, "--yes", "--replicate").expect(0).statements())
+                .isEmpty();
     }
 }

@@ -49,6 +49,7 @@ class PrepareStockIT {
     @BeforeEach
     void createCommand() {
         prepare = new PrepareRun(folder);
+        prepare.settings.put("WriteProbeSeconds", 2);
     }
 
     @AfterEach
@@ -96,7 +97,6 @@ class PrepareStockIT {
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_0_12", "MYSQL_8_0", "MYSQL_9", "MARIADB_10_11"})
     void buildsAClusterOnOtherVersions(ServerDistribution distribution) throws IOException {
         prepare.settings.put("AutomaticRejoin", "clone");
-        prepare.settings.put("WriteProbeSeconds", 1);
         prepare.settings.put("AutoPseudoGTID", true);
         buildsAClusterFromStockSettings(distribution);
     }
@@ -247,6 +247,7 @@ class PrepareStockIT {
     private void assertReplicates() {
         SandboxServer primary = servers.get(0);
         assertThat(servers).filteredOn(server -> !server.reportsReadOnly()).containsExactly(primary);
+        assertThat(servers).allMatch(PrepareStockIT::hasProbeTable);
         primary.execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
         for (SandboxServer replica : servers.subList(1, servers.size())) {
             await().atMost(TIMEOUT)
@@ -265,5 +266,10 @@ class PrepareStockIT {
                                 ? "SELECT @@gtid_binlog_state"
                                 : "SELECT @@global.gtid_executed")
                 .orElseThrow());
+    }
+
+    static boolean hasProbeTable(SandboxServer server) {
+        return server.queryOne("SELECT 1 FROM information_schema.tables WHERE table_schema = 'quorate'")
+                .isPresent();
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.TableName;
+import io.quorate.mysql.WriteProbeTable;
 import io.quorate.prepare.Goal;
 import io.quorate.prepare.Preparation;
 import io.quorate.settings.DrillKeys;
@@ -198,7 +199,9 @@ public final class PrepareCommand implements Callable<Integer> {
                 features.contains(Feature.DURABILITY)
                         && !config.get(DurabilityKeys.DURABILITY).equals("async"),
                 enablesGtids ? Goal.Gtids.ENABLE : withoutFlag,
-                replicates);
+                replicates,
+                WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE))
+                        .filter(table -> features.contains(Feature.WRITE_PROBE)));
     }
 
     private static Scope schemaOf(String table) {
@@ -232,7 +235,9 @@ public final class PrepareCommand implements Callable<Integer> {
                 case CORE, DRILLS, RESTARTS -> true;
                 case EVENTS -> config.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS);
                 case DURABILITY -> !config.get(DurabilityKeys.DURABILITY).equals("unmanaged");
-                case WRITE_PROBE -> config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0;
+                case WRITE_PROBE ->
+                    config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0
+                            || config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE);
                 case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
                 case CLONE -> Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN));
                 case ADMIN_INTERFACE -> false;
