@@ -12,6 +12,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ThreadState;
@@ -374,6 +375,13 @@ public final class Facts {
 
     private ServerImpairments impairments() {
         return member.instance().map(Instance::impairments).orElse(ServerImpairments.NONE);
+    }
+
+    /** Whether the policy treats it as a failure if this primary is read-only. */
+    boolean isMeantToBeWritable() {
+        return settings().recoversReadOnlyPrimary()
+                || (settings().confirmation().durability().reopensPrimary()
+                        && member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG));
     }
 
     /** Describes each setting (semi-sync, event scheduler) that this primary lost when it restarted. */

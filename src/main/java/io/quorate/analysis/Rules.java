@@ -204,7 +204,7 @@ final class Rules {
                 rule(NO_WRITABLE_PRIMARY)
                         .precedes(PRIMARY_CANNOT_WRITE)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> f.settings().recoversReadOnlyPrimary()
+                        .when(primary(f -> f.isMeantToBeWritable()
                                 && f.isReachable()
                                 && f.isReadOnly()
                                 && anyReplicaReplicating(f)))

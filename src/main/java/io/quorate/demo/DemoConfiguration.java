@@ -50,6 +50,8 @@ final class DemoConfiguration {
             Map<String, Object> values = values(nodeFolder, httpPorts.get(i), raftPorts.get(i), raftPorts, seed);
             values.put("Durability", "lossless");
             values.put("DurabilityOnTooFewReplicas", "continue");
+            values.put("DurabilityRefusePossibleLoss", true);
+            values.put("DurabilityReopenPrimary", true);
             values.put("RepairReplication", true);
             values.put("AutomaticRejoin", "attach");
             // MariaDB does not reveal the password that the old primary needs to become a replica.

@@ -146,7 +146,7 @@ final class PrimaryFailureRules {
                 .or(() ->
                         obstacles.stream().filter(check -> !isRemovable(check)).findFirst())
                 .or(() -> forecast.checks().stream()
-                        .filter(check -> protectsAcknowledgedCommits(check) || refusesKnownLoss(check))
+                        .filter(check -> check.hasFailed() && GATES_CHECKED_BY_RECOVERY.contains(check.gate()))
                         .findFirst())
                 .or(() -> obstacles.stream().findFirst())
                 .or(() -> Check.firstFailed(forecast.checks()));

@@ -9,8 +9,11 @@ import java.util.Locale;
  * @param acknowledgements how many replicas must receive a commit before the client is told that it succeeded
  * @param blocksWrites whether commits wait while too few replicas are left. Otherwise Quorate lowers the count, or
  *     disables semi-sync.
+ * @param toleratedLoss what a failover may lose while the guarantee of a lossless cluster is not in force
+ * @param reopensPrimary whether a lossless cluster's primary is made writable again after a restart
  */
-public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWrites) {
+public record DurabilityPolicy(
+        Mode mode, int acknowledgements, boolean blocksWrites, ToleratedLoss toleratedLoss, boolean reopensPrimary) {
 
     public static final DurabilityPolicy UNMANAGED = new DurabilityPolicy(Mode.UNMANAGED, 1, true);
 
@@ -19,6 +22,18 @@ public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWr
      * asynchronous replication by itself, because a failover could not know whether it had.
      */
     public static final Duration TIMEOUT = Duration.ofMillis(4_294_967_295L);
+
+    public DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWrites) {
+        this(mode, acknowledgements, blocksWrites, ToleratedLoss.POSSIBLE, /* reopensPrimary= */ false);
+    }
+
+    public enum ToleratedLoss {
+        NONE,
+        /** Commits that the primary may have acknowledged after its last probe. */
+        POSSIBLE,
+        /** Also commits that Quorate has seen. */
+        KNOWN
+    }
 
     public enum Mode {
         /** Semi-sync is left to the operator. */
@@ -33,6 +48,10 @@ public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWr
             return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
         }
 
+        public boolean isLossless() {
+            return this == LOSSLESS || this == LOSSLESS_CROSS_DC;
+        }
+
         /** The value of the setting. */
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -44,7 +63,7 @@ public record DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWr
     }
 
     public boolean isLossless() {
-        return mode == Mode.LOSSLESS || mode == Mode.LOSSLESS_CROSS_DC;
+        return mode.isLossless();
     }
 
     /** The number of acknowledgements that this server can wait for. MariaDB always waits for one. */

@@ -176,23 +176,30 @@ public final class ReplicationGaps {
             return Optional.empty();
         }
         Member source = upstream.get(0);
-        boolean hasReadToEnd = hasReadToEnd(channel, source);
+        Instance sourceServer = source.instance().orElseThrow();
         // Purged transactions count as a gap only for a disconnected replica. A connected replica may have received
         // them after it was probed and before the source purged them.
         boolean isDisconnected = channel.usesGtid() && channel.ioThread() == ThreadState.STOPPED;
-        if (!hasReadToEnd && !isDisconnected) {
+        // The position of a reachable source's disconnected replica may belong to a binary log that has since been
+        // reset.
+        boolean isReading = (channel.ioThread().isRunning() || !source.isLastCheckValid())
+                && channel.sourceUuid().equalsIgnoreCase(sourceServer.serverUuid());
+        if (!isReading && !isDisconnected) {
             return Optional.empty();
         }
         OracleGtidSet received = executed.union(retrieved);
         OracleGtidSet missingGtids = sourceExecuted.subtract(received);
         GtidSet purged = source.instance().flatMap(i -> i.gtid().purged()).orElse(OracleGtidSet.empty());
-        if (hasReadToEnd) {
+        if (isReading) {
             // Ignore purged GTIDs if the replica uses binlog coordinates: it may have been restored from a backup
             // without setting gtid_purged, and so have the data without the GTIDs.
             OracleGtidSet expectedGtids = channel.usesGtid() ? missingGtids : missingGtids.subtract(purged);
-            Optional<ReplicationGap> skippedGap = gap(
-                    Kind.SKIPPED,
-                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.gaps())));
+            OracleGtidSet skipped =
+                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.gaps()));
+            if (!skipped.isEmpty() && !hasReadToEnd(channel, sourceServer)) {
+                skipped = loggedBefore(retrieved.intersect(sourceExecuted), skipped, purged, source);
+            }
+            Optional<ReplicationGap> skippedGap = gap(Kind.SKIPPED, skipped);
             if (skippedGap.isPresent()) {
                 return skippedGap;
             }
@@ -201,18 +208,23 @@ public final class ReplicationGaps {
     }
 
     /**
-     * Whether the replica has read to the end of the source's binary log. False for a disconnected replica of a
-     * reachable source, because its coordinates may belong to a binary log that the source has since reset.
+     * The missing transactions that the source would have sent before a retrieved one. The replica of a busy source is
+     * never seen at the end of the binary log, so only this order shows its gaps. Purged transactions precede all others,
+     * and a server logs its own transactions in the order of their numbers.
      */
-    private static boolean hasReadToEnd(ReplicationChannel channel, Member source) {
-        Instance server = source.instance().orElseThrow();
-        BinlogCoordinates binlogEnd = server.binaryLog().coordinates();
+    private static OracleGtidSet loggedBefore(
+            OracleGtidSet retrieved, OracleGtidSet missing, GtidSet purged, Member source) {
+        OracleGtidSet stillLogged = retrieved.subtract(purged);
+        return stillLogged.isEmpty()
+                ? OracleGtidSet.empty()
+                : missing.subtract(missing.subtract(purged)
+                        .subtract(stillLogged.onlyUuids(uuids(List.of(source))).gaps()));
+    }
+
+    private static boolean hasReadToEnd(ReplicationChannel channel, Instance source) {
+        BinlogCoordinates binlogEnd = source.binaryLog().coordinates();
         BinlogCoordinates readCoordinates = channel.readCoordinates();
-        return (channel.ioThread().isRunning() || !source.isLastCheckValid())
-                && channel.sourceUuid().equalsIgnoreCase(server.serverUuid())
-                && !binlogEnd.isEmpty()
-                && !readCoordinates.isEmpty()
-                && readCoordinates.compareTo(binlogEnd) >= 0;
+        return !binlogEnd.isEmpty() && !readCoordinates.isEmpty() && readCoordinates.compareTo(binlogEnd) >= 0;
     }
 
     private static Set<UUID> uuids(List<Member> servers) {

@@ -22,6 +22,9 @@ public final class ReservedTags {
     /** Marks the target of a takeover that may still replicate from the old primary, which the value names. */
     public static final String REPLACED_SOURCE_TAG = "replaced-source";
 
+    /** Marks the primary of a lossless cluster that is read-only only because it has restarted. */
+    public static final String WAS_WRITABLE_TAG = "writable-before-restart";
+
     /** What a restore does with the backup's tag if the server lacks that tag. */
     public enum OnRestore {
         /** The tag is a doubt about the server's data or a record, and orders no work. */
@@ -51,7 +54,9 @@ public final class ReservedTags {
             new Row("last-copy", OnRestore.ADD, OnRequest.NOTHING),
             // Without this record, a failover would not check that the successor has every acknowledged commit.
             new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),
+            new Row(LostCommits.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(WAS_WRITABLE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(REPLACED_SOURCE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PendingUndo.TAG, OnRestore.DROP, OnRequest.REMOVE),

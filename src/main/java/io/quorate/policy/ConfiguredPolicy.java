@@ -77,7 +77,7 @@ public final class ConfiguredPolicy {
                     overriddenValues.put(key.name(), value);
                     settingLabelsByKey.put(key.name(), label);
                 }));
-        if (DurabilityKeys.policyIn(new Overlay(values, overriddenValues, Map.of()))
+        if (DurabilityKeys.policyIn(new Overlay(values, explicitKeys, overriddenValues, Map.of()))
                 .isManaged()) {
             // The reconciler chooses the acknowledging replicas, and a semi-sync recovery would undo its choice.
             for (Key<Boolean> key : List.of(
@@ -85,7 +85,7 @@ public final class ConfiguredPolicy {
                 overriddenValues.put(key.name(), false);
             }
         }
-        Values merged = new Overlay(values, overriddenValues, Map.copyOf(settingLabelsByKey));
+        Values merged = new Overlay(values, explicitKeys, overriddenValues, Map.copyOf(settingLabelsByKey));
         return new ClusterPolicy(
                 RecoveryPolicy.of(merged, downtimeOwner),
                 AnalysisSettings.of(merged),
@@ -100,13 +100,19 @@ public final class ConfiguredPolicy {
      * @param overriddenValues the cluster's values, by configuration key
      * @param overrides maps each overridden configuration key to the label of the setting that overrides it
      */
-    private record Overlay(Values base, Map<String, Object> overriddenValues, Map<String, String> overrides)
+    private record Overlay(
+            Values base, Set<String> explicitKeys, Map<String, Object> overriddenValues, Map<String, String> overrides)
             implements Values {
 
         @Override
         @SuppressWarnings("unchecked") // Setting.parse returns values of each key's type
         public <T> T get(Key<T> key) {
             return (T) overriddenValues.getOrDefault(key.name(), base.get(key));
+        }
+
+        @Override
+        public boolean isSetByUser(Key<?> key) {
+            return explicitKeys.contains(key.name()) || overrides.containsKey(key.name());
         }
     }
 

@@ -134,7 +134,8 @@ public final class RecoveryKeys {
             .perCluster("refuseKnownLoss")
             .doc("Abort a failover that is known to lose a transaction. A transaction is lost if no replica"
                     + " received it, or if it cannot be copied from the replicas that have it. If false, the"
-                    + " failover continues and reports the loss. A loss that [breaks the semi-sync"
+                    + " failover continues and reports the loss. A lossless cluster refuses the loss unless you set"
+                    + " this to false yourself. A loss that [breaks the semi-sync"
                     + " guarantee](recovery/successor.md) aborts the failover regardless of this key.");
     public static final Key<Boolean> PREVENT_LAST_RESORT_PROMOTION = AREA.flag("PreventLastResortPromotion", false)
             .from(Origin.QUORATE)

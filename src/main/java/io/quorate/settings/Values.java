@@ -19,6 +19,11 @@ public interface Values {
         return Map.of();
     }
 
+    /** Whether the value is known to come from a configuration file or a cluster's policy, and not from the default. */
+    default boolean isSetByUser(Key<?> key) {
+        return false;
+    }
+
     /** @throws IllegalArgumentException if the key has no unit of time */
     default Duration duration(Key<Integer> key) {
         return Duration.of(

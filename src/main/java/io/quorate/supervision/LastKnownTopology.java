@@ -1,12 +1,14 @@
 package io.quorate.supervision;
 
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.FleetChange;
@@ -102,6 +104,7 @@ public final class LastKnownTopology {
                 || predatesRestart(storedRecord, observation)
                 || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
         boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
+        mustKeepRecord |= storedRecord != null && updateWritableTag(storedRecord, isRecordOutdated, observation);
         return isRecordOutdated
                 && !mustKeepRecord
                 && log.supports(Formats.V2)
@@ -132,6 +135,7 @@ public final class LastKnownTopology {
     private boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
         return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
                 && (PrimaryRole.recordedIn(storedRecord).isPresent()
+                        || hasTag(observation.key(), Acknowledgers.TAG)
                         || FormerPrimaries.statusOf(log.state(), observation.key())
                                 .isPresent())
                 && observation
@@ -179,6 +183,45 @@ public final class LastKnownTopology {
             log.propose(new MetadataChange.DeleteTag(key, PrimaryRole.TAG));
         }
         return false;
+    }
+
+    /**
+     * Remembers that the primary of a lossless cluster was writable until it restarted, which tells its {@code read_only}
+     * from an operator's.
+     *
+     * @return whether the record must stay as it is until the tag is committed
+     */
+    private boolean updateWritableTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
+        InstanceKey key = observation.key();
+        boolean isTagged = hasTag(key, ReservedTags.WAS_WRITABLE_TAG);
+        if (!isTagged && !isRecordOutdated) {
+            return false;
+        }
+        Instance server = observation.instance().orElseThrow();
+        boolean isSamePrimary = !server.isReplica()
+                && storedRecord.identity().matches(server)
+                && !log.state().recoveries().serverStatuses().isFenced(key);
+        if (isTagged) {
+            if (!isSamePrimary || !server.isReadOnly()) {
+                log.propose(new MetadataChange.DeleteTag(key, ReservedTags.WAS_WRITABLE_TAG));
+            }
+            return false;
+        }
+        boolean wasWritable = isSamePrimary
+                && server.isReadOnly()
+                && !storedRecord.profile().isReadOnly()
+                && storedRecord.profile().channels().isEmpty()
+                && hasTag(key, Acknowledgers.TAG)
+                && Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt());
+        if (wasWritable) {
+            log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, ""));
+        }
+        return wasWritable;
+    }
+
+    private boolean hasTag(InstanceKey server, String name) {
+        Map<String, String> tags = log.state().metadata().tags().get(server);
+        return tags != null && tags.containsKey(name);
     }
 
     /**

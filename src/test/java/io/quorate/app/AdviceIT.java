@@ -31,6 +31,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.IncidentFixture.Durability;
 import io.quorate.cli.InProcessClient;
 import io.quorate.findings.Resolves;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
@@ -210,6 +211,7 @@ class AdviceIT {
             shop.follow(FAILOVER_BLOCKED, "recover db1:3306 --to db2:3306");
         }
         assertThat(shop.awaitWrites()).isEqualTo(shop.db(2));
+        shop.follow(FindingCode.COMMITS_LOST, "ack-recovery");
     }
 
     @ParameterizedTest

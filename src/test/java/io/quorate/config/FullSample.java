@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.settings.Area;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.Reload;
 import io.quorate.settings.Status;
 import java.util.ArrayList;
@@ -47,7 +48,8 @@ public final class FullSample {
         text.append('\n');
         wrapLines(explanation(key))
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
-        text.append("  \"")
+        // Setting this key to its default would allow a lossless cluster to lose commits.
+        text.append(key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS) ? "  // \"" : "  \"")
                 .append(key.name())
                 .append("\": ")
                 .append(defaultValueAsJson(key))

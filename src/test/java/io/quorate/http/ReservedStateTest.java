@@ -27,6 +27,8 @@ class ReservedStateTest {
             "reused-gtids",
             "copy-pending",
             "role-before-restart",
+            "writable-before-restart",
+            "lost-commits",
             "semi-sync-pending",
             "replaced-source",
             "undo-pending");

@@ -31,6 +31,10 @@ class ReplicationGapsTest {
             temporary hole from a parallel applier          | p gtid=1-40;+ r gtid=1-7,30-35 retrieved=1-40                          | ''
             only the newest transaction is missing          | p gtid=1-40;+ r gtid=1-39                                              | ''
             source purged after the replica was probed      | p gtid=1-40 purged=1-20;+ r gtid=1-7 read=bin.000001:500               | ''
+            unlogged import on a busy source                | p gtid=1-40,r:1-9 purged=r:1-9;+ r gtid=1-30 read=bin.000001:500       | SKIPPED
+            hole behind a busy source                       | p gtid=1-40;+ r gtid=1-7,20-30 read=bin.000001:500                     | SKIPPED
+            hole is being fetched again                     | p gtid=1-40;+ r gtid=1-7,20-30 retrieved=8-9 read=bin.000001:500       | ''
+            replica is still reading what is now purged     | p gtid=1-40,r:1-9 purged=1-20,r:1-9;+ r gtid=1-7 read=bin.000001:500   | ''
             stopped replica lacks events with its server ID | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
             replica moved past events with its server ID    | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
             replica skipped its own events, source is idle  | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID

@@ -57,6 +57,8 @@ class SettingTest {
             Map.entry("durability", "lossless"),
             Map.entry("acknowledgements", "2"),
             Map.entry("onTooFewReplicas", "continue"),
+            Map.entry("refusePossibleLoss", "true"),
+            Map.entry("reopenPrimary", "true"),
             Map.entry("rebuildBandwidth", "50"),
             Map.entry("repairReplication", "true"),
             Map.entry("repairGraceSeconds", "5"),

@@ -184,6 +184,8 @@ class CatalogueTest {
                         "Durability=unmanaged",
                         "DurabilityAcknowledgements=1",
                         "DurabilityOnTooFewReplicas=block",
+                        "DurabilityRefusePossibleLoss=false",
+                        "DurabilityReopenPrimary=false",
                         "RepairReplication=false",
                         "RepairGraceSeconds=30",
                         "DrillSchedule=off",

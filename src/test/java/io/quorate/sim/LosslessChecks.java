@@ -22,7 +22,7 @@ final class LosslessChecks implements SimRaft.Listener {
     private final boolean blocksWrites;
     private final int earlierWriteCount;
 
-    /** The primaries that had no guarantee when a recovery replaced them. */
+    /** The primaries that had no guarantee when a recovery replaced them, under a policy that tolerates that. */
     private final Set<InstanceKey> degradedPrimaries = new HashSet<>();
 
     /** Checks the first cluster, whose guarantee must be in force. */
@@ -49,7 +49,7 @@ final class LosslessChecks implements SimRaft.Listener {
     public void committed(String node, Change change, Transition transition) {
         if (change instanceof RecoveryChange.RegisterRecovery registration && !blocksWrites) {
             InstanceKey server = registration.failure().key();
-            if (!recordOf(sim, server).isGuaranteed()) {
+            if (!recordOf(sim, server).isGuaranteed() && !cluster.setting(DurabilityKeys.REFUSE_POSSIBLE_LOSS)) {
                 degradedPrimaries.add(server);
             }
         }
@@ -79,6 +79,15 @@ final class LosslessChecks implements SimRaft.Listener {
                                         write.receivers().stream().map(sim::key).toList()));
     }
 
+    private boolean isToleratedAndReported(Write write) {
+        return degradedPrimaries.contains(write.server().key())
+                && cluster.recoveries().stream()
+                        .filter(recovery ->
+                                recovery.failure().key().equals(write.server().key()))
+                        .flatMap(recovery -> recovery.result().stream())
+                        .anyMatch(result -> result.successor().isPresent() && !result.isSuccessful());
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
@@ -99,7 +108,7 @@ final class LosslessChecks implements SimRaft.Listener {
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(write)
-                    && !degradedPrimaries.contains(write.server().key())) {
+                    && !isToleratedAndReported(write)) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,
                         primary.get().name() + " lacks " + write + ", which " + write.receivers() + " had received");

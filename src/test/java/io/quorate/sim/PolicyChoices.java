@@ -3,7 +3,9 @@ package io.quorate.sim;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The values that a scenario may give to each setting of a cluster's policy. */
 final class PolicyChoices {
@@ -18,7 +20,7 @@ final class PolicyChoices {
         }
     }
 
-    static final List<Choice> ALL = List.of(
+    private static final List<Choice> DRAWN = List.of(
             new Choice("durability", 2, "unmanaged", "async", "lossless", "lossless", "lossless", "lossless-cross-dc"),
             new Choice("acknowledgements", 6, "2"),
             new Choice("onTooFewReplicas", 2, "block", "block", "continue"),
@@ -52,11 +54,24 @@ final class PolicyChoices {
             new Choice("moveScheduledEvents", 12, "false"),
             new Choice("drillSchedule", 12, "daily 12:00 UTC"));
 
+    /** These follow from the drawn settings and use none of the seed's numbers, so a new row keeps the mutants' seeds. */
+    private static final List<Choice> DERIVED = List.of(
+            new Choice("refusePossibleLoss", 3, "true", "false"), new Choice("reopenPrimary", 3, "true", "false"));
+
+    static final List<Choice> ALL =
+            Stream.concat(DRAWN.stream(), DERIVED.stream()).toList();
+
     private PolicyChoices() {}
 
     static SortedMap<String, String> draw(Dice dice, String clusterName) {
+        SortedMap<String, String> policy = draw(DRAWN, dice, clusterName);
+        policy.putAll(draw(DERIVED, new Dice(new SplittableRandom(policy.hashCode())), clusterName));
+        return policy;
+    }
+
+    private static SortedMap<String, String> draw(List<Choice> choices, Dice dice, String clusterName) {
         SortedMap<String, String> policy = new TreeMap<>();
-        for (Choice choice : ALL) {
+        for (Choice choice : choices) {
             if (dice.oneIn(choice.rarity())) {
                 policy.put(choice.setting(), dice.pick(choice.values()).replace("%", clusterName));
             }

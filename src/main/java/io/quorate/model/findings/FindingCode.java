@@ -39,6 +39,7 @@ public enum FindingCode {
     REPLICAS_NOT_REPLICATING(
             CRITICAL, QUORATE, "No replica of a source replicates. Can be a warning below the primary."),
     REPLICA_INCOMPLETE(CRITICAL, OUTSIDE, "A replica lacks transactions that it will not get by replicating."),
+    COMMITS_LOST(CRITICAL, OUTSIDE, "A failover has lost commits, or may have, and its recovery is not acknowledged."),
     FENCED_SERVER_WRITABLE(CRITICAL, QUORATE, "A former primary that must be read-only accepts writes."),
     PROXY_MISROUTED(CRITICAL, OUTSIDE, "Writes through a proxy have not reached exactly the primary for 10 seconds."),
     PROXY_HELD(CRITICAL, OUTSIDE, "A proxy has held new connections for a takeover for 15 seconds."),

@@ -3,6 +3,7 @@ package io.quorate.model.health;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
+import io.quorate.model.LostCommits;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingRestart;
@@ -61,6 +62,8 @@ public enum Condition {
             "last-copy",
             Acknowledgers.TAG,
             PrimaryRole.TAG,
+            ReservedTags.WAS_WRITABLE_TAG,
+            LostCommits.TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,

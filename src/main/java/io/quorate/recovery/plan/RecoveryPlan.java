@@ -29,8 +29,8 @@ import java.util.function.Function;
  * @param method orchestrator's name for the way replicas were compared and repointed, such as
  *     {@code MasterRecoveryGTID}
  * @param semiSyncRoles empty unless the durability policy manages semi-sync
- * @param acceptedRisk why a lossless cluster may lose acknowledged commits, which an operator has accepted by naming
- *     the successor
+ * @param acceptedRisk why a lossless cluster may lose acknowledged commits, which an operator has accepted in the
+ *     policy or by naming the successor
  */
 public record RecoveryPlan(
         InstanceKey successor,
@@ -46,7 +46,7 @@ public record RecoveryPlan(
         List<CandidateVerdict> verdicts,
         String method,
         Optional<SemiSyncRoles> semiSyncRoles,
-        Optional<String> acceptedRisk)
+        Optional<CommitRisk> acceptedRisk)
         implements PlanResult {
 
     public RecoveryPlan {

@@ -156,6 +156,11 @@ public record RecoveryPolicy(
         return relayLogTimeout.isZero() ? lostServers.repointTimeout() : relayLogTimeout;
     }
 
+    /** Whether a read-only primary is made writable only if a restart has set it read-only. */
+    public boolean reopensOnlyAfterRestart() {
+        return durability.reopensPrimary() && !otherFailures.makesPrimaryWritable();
+    }
+
     public RecoveryPolicy with(Constraints newConstraints) {
         return new RecoveryPolicy(
                 scope,

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ResumedFailoverTest {
 
     private static final String TOPOLOGY = """
-            db1 primary refused
+            db1 primary refused gtid=1-905
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
             + db4 io-error gtid=1-903

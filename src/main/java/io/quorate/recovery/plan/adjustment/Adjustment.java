@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Corrects the settings of a primary or of its replicas. Pure: the same input gives the same plan. */
-public sealed interface Adjustment permits SemiSyncAdjustment, WritabilityAdjustment {
+public sealed interface Adjustment permits Reopening, SemiSyncAdjustment, WritabilityAdjustment {
 
     /** Returns a refusal if no setting needs to change, or none can be changed. */
     PlanningResult plan(PlanContext planContext);
@@ -27,7 +27,11 @@ public sealed interface Adjustment permits SemiSyncAdjustment, WritabilityAdjust
             case SEMI_SYNC ->
                 Optional.of(new SemiSyncAdjustment(
                         failure.key(), policy.otherFailures().operationPolicy().semiSync()));
-            case WRITABILITY -> Optional.of(new WritabilityAdjustment(failure.key()));
+            case WRITABILITY ->
+                Optional.of(
+                        policy.reopensOnlyAfterRestart()
+                                ? new Reopening(failure.key())
+                                : new WritabilityAdjustment(failure.key()));
             case PRIMARY, CO_PRIMARY, INTERMEDIATE_SOURCE, GROUP_MEMBER, TAKEOVER -> Optional.empty();
         };
     }

@@ -63,9 +63,10 @@ public final class AcknowledgerQuorum {
                 .map(record -> new AcknowledgerQuorum(failure, record));
     }
 
-    /** False if the primary's last probe shows that it took writes without semi-sync, whatever the record says. */
+    /** False if the primary's last probe shows that it took writes without lossless semi-sync, whatever the record says. */
     public boolean isConfirmedByLastProbe() {
-        return primarySemiSync.sourceEnabled()
+        // Judges the settings alone, because a stored probe does not say whether semi-sync was active.
+        return SemiSyncVerdict.asPrimary(primarySemiSync, 0).guaranteedCount() > 0
                 || failure.failedMember()
                         .instance()
                         .filter(primary -> !primary.isReadOnly())
@@ -208,7 +209,7 @@ public final class AcknowledgerQuorum {
     }
 
     /** Unlike MySQL's {@code gtid_executed}, MariaDB's position includes the commits that still wait for the disk or a replica. */
-    private boolean wasWaitingForAcknowledgement(Loss loss) {
+    boolean wasWaitingForAcknowledgement(Loss loss) {
         boolean isMariaDb = failure.failedMember()
                 .instance()
                 .map(Instance::version)

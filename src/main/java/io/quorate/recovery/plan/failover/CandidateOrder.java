@@ -22,8 +22,8 @@ final class CandidateOrder {
 
     static List<Candidate> sort(CandidateSet candidateSet, PrimaryFailure failure) {
         Member primary = failure.failedMember();
-        Optional<ReplicationProgress> primaryProgress = LastWrites.of(primary.observation())
-                .flatMap(lastWrites -> lastWrites.progress(primary, /* byCoordinates= */ false));
+        Optional<ReplicationProgress> primaryProgress =
+                LastWrites.of(primary.observation()).flatMap(lastWrites -> lastWrites.unpurgedGtids(primary));
         Comparator<Candidate> order = Comparator.comparingLong(c -> amountBehind(c, candidateSet, primaryProgress));
         if (candidateSet.areComparedByCoordinates()) {
             order = order.thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder())

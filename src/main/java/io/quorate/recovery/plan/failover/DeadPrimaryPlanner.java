@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.health.SemiSyncCluster;
@@ -9,6 +10,7 @@ import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.CandidateVerdict;
+import io.quorate.recovery.plan.CommitRisk;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.Freeze;
 import io.quorate.recovery.plan.Measurement;
@@ -41,7 +43,8 @@ import java.util.function.Predicate;
  * orders these by {@link CandidateOrder} and {@link PreferredCandidate}. The winner catches up before its promotion
  * ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered, delayed, no binary log) stay there
  * and are reported. The failover is refused instead if those transactions may be acknowledged semi-sync commits, or if
- * the policy forbids a known loss. A lossless cluster also needs an {@link AcknowledgerQuorum}.
+ * the policy forbids a known loss. A lossless cluster also needs an {@link AcknowledgerQuorum}, or must pass the checks
+ * for a {@link SuspendedGuarantee}.
  *
  * <p>Replicas are compared by GTIDs or, without GTIDs, by their coordinates in the dead primary's binary log
  * ({@link ReplicationProgress}). That also determines how they are repointed ({@link PositioningMethod}).
@@ -86,6 +89,7 @@ public final class DeadPrimaryPlanner {
             return predictedRefusal;
         }
         return refusal.or(() -> refusalForLackOfQuorum(failure, readFailures))
+                .or(() -> refusalForSuspendedGuarantee(failure))
                 .<Preparation>map(r -> r)
                 .orElseGet(() -> freezeSteps().freeze(candidateSet));
     }
@@ -98,10 +102,22 @@ public final class DeadPrimaryPlanner {
             Measurement measurement = new Measurement(positions, readFailures, Map.of(), Set.of());
             return quorum.isOutOfReach(measurement)
                             && failure.designatedSuccessor().isEmpty()
-                            && decide(failure, measurement, /* arePositionsFinal= */ false) instanceof Refusal refusal
+                            && decide(failure, measurement, Positions.CHANGING) instanceof Refusal refusal
                     ? Optional.of(refusal)
                     : Optional.empty();
         });
+    }
+
+    /** Leaves the replicas running, so that they fetch the missing commits when the primary returns. */
+    private Optional<Refusal> refusalForSuspendedGuarantee(PrimaryFailure failure) {
+        boolean isForeseeable = SuspendedGuarantee.appliesTo(failure, policy)
+                && !failure.failedMember().isLastCheckValid()
+                && (failure.areAllReplicasDisconnected() || !SuspendedGuarantee.tolerates(policy, Certainty.POSSIBLE));
+        return isForeseeable
+                        && preview(failure) instanceof Refusal refusal
+                        && refusal.remedy().isPresent()
+                ? Optional.of(refusal)
+                : Optional.empty();
     }
 
     /**
@@ -164,7 +180,10 @@ public final class DeadPrimaryPlanner {
      * to be disconnected from the primary, their positions count as final.
      */
     public PlanResult preview(PrimaryFailure failure) {
-        return decide(failure, Measurement.of(expectedPositions(failure)), failure.areAllReplicasDisconnected());
+        return decide(
+                failure,
+                Measurement.of(expectedPositions(failure)),
+                failure.areAllReplicasDisconnected() ? Positions.DISCONNECTED : Positions.CHANGING);
     }
 
     /** After a real failure, the next probe shows whether a backlog gets applied, so that is not assumed. */
@@ -180,16 +199,17 @@ public final class DeadPrimaryPlanner {
 
     /** Makes the plan from the positions of the stopped replicas. */
     public PlanResult decide(PrimaryFailure failure, Measurement measurement) {
-        return decide(failure, measurement, /* arePositionsFinal= */ true);
+        return decide(failure, measurement, Positions.FROZEN);
     }
 
-    /**
-     * Makes the plan.
-     *
-     * @param arePositionsFinal whether the replicas' positions are final; only then can a transaction be known to be
-     *     lost
-     */
-    private PlanResult decide(PrimaryFailure failure, Measurement measurement, boolean arePositionsFinal) {
+    private enum Positions {
+        /** The replicas may still receive transactions, so none is known to be lost. */
+        CHANGING,
+        DISCONNECTED,
+        FROZEN
+    }
+
+    private PlanResult decide(PrimaryFailure failure, Measurement measurement, Positions positions) {
         CandidateSet candidateSet = CandidateSet.of(failure, measurement.positions());
         Eligibility eligibility = checkEligibility(failure, candidateSet, measurement, /* isMeasured= */ true);
         Optional<Refusal> refusal = refusal(failure, candidateSet, eligibility);
@@ -198,16 +218,19 @@ public final class DeadPrimaryPlanner {
         }
         Selection selection = new Selection(failure, candidateSet, eligibility, policy);
         Selection.Winner winner = selection.winner();
-        Optional<Loss> loss = arePositionsFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
-        Optional<String> risk = AcknowledgerQuorum.of(failure, policy)
-                .map(quorum -> quorum.doubts(measurement, candidateSet, winner.catchUp(), loss))
-                .filter(doubts -> !doubts.isEmpty())
-                .map(doubts -> "acknowledged commits may be missing on "
-                        + winner.candidate().key() + ": " + String.join("; ", doubts));
+        Optional<Loss> loss =
+                positions == Positions.CHANGING ? Optional.empty() : UnreceivedTransactions.of(failure, candidateSet);
+        Optional<AcknowledgerQuorum> quorum = AcknowledgerQuorum.of(failure, policy);
+        boolean isSuspended = SuspendedGuarantee.appliesTo(failure, policy);
+        boolean isLossUnacknowledged = !isSuspended
+                && loss.flatMap(missing -> quorum.filter(members -> members.wasWaitingForAcknowledgement(missing)))
+                        .isPresent();
+        boolean hasKnownLoss =
+                !selection.replicasAhead(winner).isEmpty() || (loss.isPresent() && !isLossUnacknowledged);
         // This refusal comes first, because naming a successor does not override it.
         List<String> lossDescriptions = new ArrayList<>(selection.lossDescriptions(winner));
         loss.ifPresent(knownLoss -> lossDescriptions.add(knownLoss.describe(failure.failed())));
-        if (!lossDescriptions.isEmpty() && policy.constraints().refusesKnownLoss()) {
+        if (hasKnownLoss && policy.constraints().refusesKnownLoss()) {
             String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
             return new Refusal(
                     lossDescriptions.stream()
@@ -215,12 +238,26 @@ public final class DeadPrimaryPlanner {
                             .toList(),
                     selection.verdicts(winner));
         }
-        if (risk.isPresent() && failure.designatedSuccessor().isEmpty()) {
+        Optional<CommitRisk> risk = quorum.map(
+                        members -> members.doubts(measurement, candidateSet, winner.catchUp(), loss))
+                .filter(doubts -> !doubts.isEmpty())
+                .map(doubts -> new CommitRisk(
+                        hasKnownLoss ? Certainty.KNOWN : Certainty.POSSIBLE,
+                        "acknowledged commits may be missing on "
+                                + winner.candidate().key() + ": " + String.join("; ", doubts)));
+        boolean isTolerated = false;
+        if (risk.isEmpty() && isSuspended) {
+            risk = SuspendedGuarantee.risk(failure, candidateSet, lossDescriptions, positions != Positions.FROZEN);
+            isTolerated = risk.isPresent()
+                    && SuspendedGuarantee.tolerates(policy, risk.get().certainty());
+        }
+        if (risk.isPresent() && !isTolerated && failure.designatedSuccessor().isEmpty()) {
             return new Refusal(
-                    List.of(risk.get()),
+                    List.of(risk.get().description()),
                     selection.verdicts(winner),
-                    Optional.of("bring " + failure.failed() + " or the missing replicas back, or accept the possible"
-                            + " loss by naming the successor: " + recoverCommand(failure, winner)));
+                    Optional.of("bring " + failure.failed() + (isSuspended ? "" : " or the missing replicas")
+                            + " back, or accept the possible" + " loss by naming the successor: "
+                            + recoverCommand(failure, winner)));
         }
         if (failure.designatedSuccessor().isEmpty()
                 && selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
@@ -233,6 +270,13 @@ public final class DeadPrimaryPlanner {
                     selection.verdicts(winner));
         }
         return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss, risk);
+    }
+
+    /** Whether the durability policy lets only an operator give up transactions that a replica has received. */
+    public boolean needsOperatorForKnownLoss(PrimaryFailure failure) {
+        return AcknowledgerQuorum.of(failure, policy).isPresent()
+                || (SuspendedGuarantee.appliesTo(failure, policy)
+                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
     }
 
     private static String recoverCommand(PrimaryFailure failure, Selection.Winner winner) {
@@ -248,7 +292,7 @@ public final class DeadPrimaryPlanner {
             Selection.Winner winner,
             List<String> lossDescriptions,
             Optional<Loss> loss,
-            Optional<String> acceptedRisk) {
+            Optional<CommitRisk> acceptedRisk) {
         Candidate successor = winner.candidate();
         CatchUp catchUp = winner.catchUp();
         // Replicas of a dead co-primary may lack the other co-primary's own writes, so they cannot start at the end of

@@ -204,7 +204,7 @@ public record PrimaryFailure(
     public boolean areAllWritesReceivedBy(ReplicaPosition replica) {
         CandidateSet singleCandidateSet = CandidateSet.of(this, Map.of(replica.key(), replica));
         return lastWrites()
-                .flatMap(writes -> writes.progress(failedMember(), singleCandidateSet.areComparedByCoordinates()))
+                .flatMap(writes -> writes.progress(failedMember(), singleCandidateSet))
                 .filter(primaryProgress -> singleCandidateSet.candidates().stream()
                         .flatMap(candidate -> candidate.receivedProgress().stream())
                         .anyMatch(received -> received.covers(primaryProgress)))

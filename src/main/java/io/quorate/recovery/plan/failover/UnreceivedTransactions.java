@@ -24,7 +24,7 @@ final class UnreceivedTransactions {
         boolean byCoordinates = candidateSet.areComparedByCoordinates();
         return failure.lastWrites()
                 .flatMap(lastWrites -> lastWrites
-                        .progress(failure.failedMember(), byCoordinates)
+                        .progress(failure.failedMember(), candidateSet)
                         .flatMap(primaryProgress -> received.filter(
                                         replicaProgress -> primaryProgress.amountBeyond(replicaProgress) > 0)
                                 .map(replicaProgress ->

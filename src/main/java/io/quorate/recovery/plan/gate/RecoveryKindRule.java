@@ -4,6 +4,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.RecoveryKind;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.settings.DurabilityKeys;
 import io.quorate.settings.RecoveryKeys;
 import java.util.Optional;
 
@@ -51,8 +52,13 @@ public record RecoveryKindRule(
             case WRITABILITY ->
                 withoutClusterFilter(
                         kind,
-                        policy.constraints().settingName(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
-                        policy.otherFailures().makesPrimaryWritable(),
+                        policy.constraints()
+                                .settingName(
+                                        policy.reopensOnlyAfterRestart()
+                                                ? DurabilityKeys.REOPEN_PRIMARY
+                                                : RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
+                        policy.otherFailures().makesPrimaryWritable()
+                                || policy.durability().reopensPrimary(),
                         "recovery of a read-only primary is disabled; "
                                 + policy.constraints().describeSetting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
                                 + " enables it");

@@ -79,7 +79,12 @@ final class AssumptionWarnings {
         PersistedConflicts.asPrimary(
                         primary,
                         semiSync.sourceEnabled(),
-                        readinessEvaluator.rules().analysis().recoversReadOnlyPrimary())
+                        readinessEvaluator.rules().analysis().recoversReadOnlyPrimary()
+                                || readinessEvaluator
+                                        .rules()
+                                        .policy()
+                                        .durability()
+                                        .reopensPrimary())
                 .forEach(message -> addWarning(Kind.PERSISTED_SETTING, message));
         if (!semiSync.sourceEnabled()) {
             return;

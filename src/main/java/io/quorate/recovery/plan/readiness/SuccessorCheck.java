@@ -11,6 +11,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.failover.InFlightRisk;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.plan.failover.SuspendedGuarantee;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.settings.DurabilityKeys;
@@ -90,13 +91,14 @@ final class SuccessorCheck {
         List<CandidateVerdict> verdicts = refusal.verdicts();
         if (refusal.remedy().isPresent()) {
             boolean isSimulated = failure.reprobedPositions().isEmpty();
+            String precaution = SuspendedGuarantee.appliesTo(failure, policy)
+                    ? "restore lossless semi-sync; quorate-client status shows what is missing"
+                    : "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client";
             return Check.fail(
                     Gate.SUCCESSOR,
                     isSimulated ? "the failover would be refused, because " + reason : reason,
                     DurabilityKeys.DURABILITY.name(),
-                    isSimulated
-                            ? "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client"
-                            : refusal.remedy().get());
+                    isSimulated ? precaution : refusal.remedy().get());
         }
         // A replica is eligible, and the failover is refused only because transactions would be lost.
         if (verdicts.stream().anyMatch(CandidateVerdict::isChosen)) {

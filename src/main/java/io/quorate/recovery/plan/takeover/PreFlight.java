@@ -222,7 +222,8 @@ final class PreFlight {
         notes.addAll(PersistedConflicts.asPrimary(
                 target,
                 primary.semiSync().sourceEnabled(),
-                policy.recovery().otherFailures().makesPrimaryWritable()));
+                policy.recovery().otherFailures().makesPrimaryWritable()
+                        || policy.recovery().durability().reopensPrimary()));
     }
 
     /**

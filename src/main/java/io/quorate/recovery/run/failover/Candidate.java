@@ -23,6 +23,9 @@ final class Candidate {
      */
     Optional<String> restartLoss = Optional.empty();
 
+    /** Whether an interrupted recovery has chosen this candidate and reset its replication. */
+    boolean isInherited;
+
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
 

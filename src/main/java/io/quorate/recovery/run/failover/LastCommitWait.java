@@ -56,13 +56,13 @@ final class LastCommitWait {
      * Waits for the last commits, and returns a copy of {@code failure} that records them. If the primary does not
      * answer, no more events can arrive, so {@code failure} is returned unchanged.
      *
-     * @param hasPrimaryAnswered whether the primary has just answered; if false, this method pings it first
+     * @param hasStoppedWrites whether the primary has just confirmed that; if false, this method pings it first
      */
-    PrimaryFailure await(PrimaryFailure failure, boolean hasPrimaryAnswered) {
-        if (!hasPrimaryAnswered && !context.failedServerPing().isReachable()) {
+    PrimaryFailure await(PrimaryFailure failure, boolean hasStoppedWrites) {
+        if (!hasStoppedWrites && !context.failedServerPing().isReachable()) {
             return failure;
         }
-        Optional<LastWrites> lastWrites = readLastWrites(failure.failed());
+        Optional<LastWrites> lastWrites = readLastWrites(failure.failed(), hasStoppedWrites);
         if (lastWrites.isEmpty()) {
             context.record(
                     "the last commit of " + failure.failed() + " is unknown; not waiting for replicas to receive it");
@@ -76,19 +76,19 @@ final class LastCommitWait {
         return updatedFailure;
     }
 
-    private Optional<LastWrites> readLastWrites(InstanceKey primary) {
+    private Optional<LastWrites> readLastWrites(InstanceKey primary, boolean isFinal) {
         ServerGateway server = context.connections().to(primary);
-        return tasks.await(tasks.fork(() -> readLastWrites(server)), QUERY_TIMEOUT)
+        return tasks.await(tasks.fork(() -> readLastWrites(server, isFinal)), QUERY_TIMEOUT)
                 .orElseGet(() -> {
                     server.close();
                     return Optional.empty();
                 });
     }
 
-    private Optional<LastWrites> readLastWrites(ServerGateway primary) {
+    private Optional<LastWrites> readLastWrites(ServerGateway primary, boolean isFinal) {
         try {
             return Optional.of(
-                    new LastWrites(primary.readStatus().executed(), primary.readBinlogEnd(), tasks.instant()));
+                    new LastWrites(primary.readStatus().executed(), primary.readBinlogEnd(), tasks.instant(), isFinal));
         } catch (ServerException unreachable) {
             return Optional.empty();
         }

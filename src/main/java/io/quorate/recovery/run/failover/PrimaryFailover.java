@@ -2,6 +2,7 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.executor.PlanReport;
@@ -9,6 +10,7 @@ import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
+import io.quorate.recovery.plan.CommitRisk;
 import io.quorate.recovery.plan.Freeze;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PlanResult;
@@ -16,7 +18,6 @@ import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
-import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.recovery.plan.failover.StalledCatchUp;
@@ -117,6 +118,7 @@ public final class PrimaryFailover implements Procedure {
     private ProcedureResult failOver() throws Aborted {
         Optional<Candidate> alreadyPromoted = resumption.findPromotedCandidate();
         if (alreadyPromoted.isPresent()) {
+            alreadyPromoted.get().isInherited = true;
             livePrimary.stopWritesAgain(state.failure);
             if (makeWritable(alreadyPromoted.get())) {
                 return repoint(alreadyPromoted.get());
@@ -336,7 +338,7 @@ public final class PrimaryFailover implements Procedure {
         List<String> messages = new ArrayList<>();
         plan.verdicts().forEach(verdict -> messages.add(verdict.describe()));
         messages.addAll(plan.lossDescriptions());
-        plan.acceptedRisk().ifPresent(messages::add);
+        plan.acceptedRisk().map(CommitRisk::description).ifPresent(messages::add);
         // Announce the wait in advance: a step appears in the timeline only when it ends, and this step may take
         // minutes.
         plan.firstWaitStep()
@@ -392,7 +394,7 @@ public final class PrimaryFailover implements Procedure {
         candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
-                && AcknowledgerQuorum.of(state.failure, context.policy()).isPresent()) {
+                && planner.needsOperatorForKnownLoss(state.failure)) {
             throw new Aborted(
                     Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
@@ -405,6 +407,7 @@ public final class PrimaryFailover implements Procedure {
         }
         awaitIntent();
         Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        Aborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
         state.resetCandidates.add(key);
         return candidateSteps.run(candidate, candidate.plan.promotion());
     }
@@ -455,7 +458,7 @@ public final class PrimaryFailover implements Procedure {
 
     private ProcedureResult repoint(Candidate candidate) {
         phaseTimer.enter(FailoverPhase.REPOINT);
-        candidate.lossDescription.ifPresent(state::recordError);
+        candidate.lossDescription.ifPresent(context::record);
         CompletionStage<List<String>> unmeasuredServerCheck =
                 new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
         ProcedureResult repointResult = new Repointing(
@@ -463,17 +466,22 @@ public final class PrimaryFailover implements Procedure {
                 .run();
         state.resetCandidates.remove(candidate.key());
         undo.tagResetCandidates();
-        List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
-        candidate.restartLoss.ifPresent(lossMessages::add);
-        livePrimary
-                .unstoppedAcknowledgers(state.failure, state.measurement)
-                .forEach(replica -> lossMessages.add("neither " + state.failure.failed() + " nor its semi-sync replica "
-                        + replica + " could be stopped, so " + candidate.key()
-                        + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs"));
+        LossReport losses = new LossReport(context, state.failure, candidate);
+        losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
+        losses.add(
+                Certainty.POSSIBLE,
+                livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
+                        .map(
+                                replica -> "neither " + state.failure.failed() + " nor its semi-sync replica "
+                                        + replica + " could be stopped, so " + candidate.key()
+                                        + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs")
+                        .toList());
         if (candidate.lossDescription.isPresent()) {
-            lossMessages.addAll(unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
+            losses.add(
+                    Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
-        return new ProcedureResult(repointResult.result().withFailure(lossMessages), repointResult.interruption());
+        Optional<String> interruption = repointResult.interruption().or(losses::commit);
+        return new ProcedureResult(repointResult.result().withFailure(losses.descriptions()), interruption);
     }
 
     // Early exits

@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.analysis.StallPolicy;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -21,7 +20,6 @@ import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.SemiSyncRoles;
-import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
@@ -41,7 +39,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -161,25 +158,14 @@ final class Repointing {
         plan.lostReplicas().forEach(progress::addLostReplica);
     }
 
-    /** Warns if the old or the new primary of a lossless cluster has committed or will commit without a replica. */
+    /** Warns if the new primary of a lossless cluster will commit without a replica. */
     private void reportDurability(SemiSyncRoles roles) {
-        if (roles.record().isEmpty()) {
-            return;
+        if (roles.record().isPresent() && roles.count() == 0) {
+            String warning =
+                    successor + " commits without semi-sync until it has the plugins and an acknowledging replica";
+            progress.addError(warning);
+            context.record(warning);
         }
-        List<String> warnings = new ArrayList<>();
-        boolean wasGuaranteed = AcknowledgerQuorum.of(failure, context.policy())
-                .filter(AcknowledgerQuorum::isConfirmedByLastProbe)
-                .isPresent();
-        if (!wasGuaranteed) {
-            warnings.add(
-                    "lossless semi-sync was not in force on " + failure.failed() + ", so its last commits may be lost");
-        }
-        if (roles.count() == 0) {
-            warnings.add(
-                    successor + " commits without semi-sync until it has the plugins and an acknowledging replica");
-        }
-        warnings.forEach(progress::addError);
-        warnings.forEach(context::record);
     }
 
     /**
@@ -382,45 +368,9 @@ final class Repointing {
                         .forEach(failedSteps -> progress.addError(failedSteps.describeState())));
     }
 
-    /** A promotion that may have lost acknowledged commits is reported as a failure. */
     private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
         String alias = HookContexts.aliasOf(failure.topology().member(successor));
-        return progress.successResult(successor, alias, plan.method(), binlogEnd)
-                .withFailure(plan.acceptedRisk().stream().toList())
-                .withFailure(describeMissingCommits())
-                .withFailure(RestartedReplicas.of(failure).failures());
-    }
-
-    /**
-     * Describes transactions that the successor lacks and a replica has or may have. Empty if none are known, or if
-     * semi-sync guarantees that no client saw them commit.
-     */
-    private List<String> describeMissingCommits() {
-        List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
-        Predicate<Member> isReachableAndIntact = replica -> replica.isLastCheckValid()
-                && !plan.lostReplicas().containsKey(replica.key())
-                && !plan.replicasAhead().contains(replica.key())
-                && !restartedReplicas.contains(replica.key());
-        if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isReachableAndIntact)) {
-            return List.of();
-        }
-        if (plan.replicasAhead().equals(List.of(successor))) {
-            return List.of(successor + " is promoted without the transactions in its relay logs. Save them from "
-                    + failure.failed() + " before rebuilding that server");
-        }
-        if (plan.leavesTransactionsBehind()) {
-            return List.of(successor + " is promoted but lacks transactions that only " + plan.replicasAhead()
-                    + " received. Save them from the relay logs or tables there before repointing or restarting"
-                    + " those replicas");
-        }
-        boolean hasUnreachableReplica = failure.topology().replicasOf(failure.failed()).stream()
-                .anyMatch(replica -> !replica.isLastCheckValid());
-        if (plan.loss().isEmpty() || !hasUnreachableReplica) {
-            return List.of();
-        }
-        return List.of(successor + " is promoted but lacks transactions that an unreachable replica may hold: "
-                + plan.loss().get().transactions() + ". Save them from there or from " + failure.failed()
-                + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover");
+        return progress.successResult(successor, alias, plan.method(), binlogEnd);
     }
 
     private boolean mayUseSemiSync() {

@@ -20,7 +20,7 @@ class LastWritesTest {
     @CsvSource({"1-905, true", "1-906, false"})
     void transactionsInRelayLogsCountAsReceived(String executed, boolean isReceived) {
         LastWrites lastWrites = new LastWrites(
-                Optional.of(GtidSet.parse(SOURCE_UUID_PREFIX + executed)), Optional.empty(), Topologies.NOW);
+                Optional.of(GtidSet.parse(SOURCE_UUID_PREFIX + executed)), Optional.empty(), Topologies.NOW, true);
         assertThat(isReceived("""
                 db1 primary gtid=1-900
                 + db2 gtid=1-903 retrieved=1-905
@@ -31,7 +31,7 @@ class LastWritesTest {
     @CsvSource({"900, true", "901, false"})
     void comparesBinlogCoordinatesWithoutGtids(long position, boolean isReceived) {
         LastWrites lastWrites = new LastWrites(
-                Optional.empty(), Optional.of(BinlogCoordinates.binary("log.000007", position)), Topologies.NOW);
+                Optional.empty(), Optional.of(BinlogCoordinates.binary("log.000007", position)), Topologies.NOW, true);
         assertThat(isReceived("""
                 * no-gtid
                 db1 primary
@@ -41,7 +41,7 @@ class LastWritesTest {
 
     @Test
     void unknownLastWritesDoNotCountAsReceived() {
-        LastWrites unknownLastWrites = new LastWrites(Optional.empty(), Optional.empty(), Topologies.NOW);
+        LastWrites unknownLastWrites = new LastWrites(Optional.empty(), Optional.empty(), Topologies.NOW, true);
         assertThat(isReceived("""
                 db1 primary gtid=1-900
                 + db2 gtid=1-900

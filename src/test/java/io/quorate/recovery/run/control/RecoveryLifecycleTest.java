@@ -125,7 +125,8 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Loss loss = result.loss().orElseThrow();
         assertThat(loss.transactions()).isEqualTo("00000000-0000-0000-0000-000000000001:906-908");
         assertThat(loss.count()).contains(3L);
-        assertThat(result.errors()).containsExactly(loss.describe(key("db1")));
+        assertThat(result.isSuccessful()).isFalse();
+        assertThat(result.errors()).contains(loss.describe(key("db1")));
         assertThat(withLostTransactions.timeline()).contains(loss.describe(key("db1")));
     }
 
