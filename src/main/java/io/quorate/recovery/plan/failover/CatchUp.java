@@ -2,6 +2,7 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.health.Condition;
 import io.quorate.model.health.Use;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
@@ -74,7 +75,9 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                 .filter(donor -> !candidateSet.isIncomparable(donor))
                 .filter(donor ->
                         obtainableAmount(donor, reachedProgress) > 0 && canBeDonorFor(donor, candidate, policy))
-                .max(Comparator.<Candidate>comparingLong(donor -> obtainableAmount(donor, reachedProgress))
+                // A donor with a data error would pass on a transaction that it has skipped as an empty one.
+                .max(Comparator.comparing((Candidate donor) -> !donor.verdict().has(Condition.DATA_ERROR))
+                        .thenComparingLong(donor -> obtainableAmount(donor, reachedProgress))
                         .thenComparing(donor -> !donor.isFiltered())
                         .thenComparing(donor ->
                                 donor.areRelayLogsApplied() || donor.blockage().isEmpty())

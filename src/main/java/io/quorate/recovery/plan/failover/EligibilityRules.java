@@ -142,6 +142,7 @@ final class EligibilityRules {
         if (reason.answer() == Answer.LAST_RESORT) {
             return switch (reason.condition()) {
                 case ERRANT_TRANSACTIONS -> minorFlawObjection(text);
+                case DATA_ERROR -> new Objection(text, Drawback.DATA_ERROR);
                 case DOWNTIMED -> new Objection(text, Drawback.DOWNTIMED);
                 case OFFLINE_MODE, APPLIER_BLOCKED, LOCK_HELD -> new Objection(text, Drawback.BLOCKED);
                 default -> new Objection(text, Drawback.MINOR_FLAW);

@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.readiness;
 
 import io.quorate.model.ApplierSettings;
+import io.quorate.model.DataErrors;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -146,6 +147,10 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
                         .stream())
                 .distinct()
                 .forEach(changes::add);
+        successor
+                .flatMap(server -> topology.member(server.key()))
+                .filter(server -> server.annotations().tags().containsKey(DataErrors.TAG))
+                .ifPresent(server -> changes.add("rows that " + server.key() + " may lack after its data error"));
         return changes;
     }
 

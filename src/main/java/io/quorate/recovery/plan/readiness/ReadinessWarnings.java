@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -134,6 +135,8 @@ final class ReadinessWarnings {
                 .filter(primary -> !primary.key().equals(key))
                 .flatMap(primary -> IncompleteData.describeMissingRows(member, primary, topology))
                 .ifPresent(cause -> add(Kind.INCOMPLETE_DATA, "the data of " + key + " may be incomplete: " + cause));
+        DataErrors.describe(member, key.toString())
+                .ifPresent(error -> add(Kind.INCOMPLETE_DATA, error + "; " + Condition.DATA_ERROR.remedy()));
     }
 
     private void checkCandidates(SuccessorForecast successorForecast, InstanceKey successor) {
@@ -142,6 +145,7 @@ final class ReadinessWarnings {
                 .forEach(chosenVerdict -> {
                     if (chosenVerdict.drawbacks().contains(Drawback.MINOR_FLAW)
                             || chosenVerdict.drawbacks().contains(Drawback.FILTERED)
+                            || chosenVerdict.drawbacks().contains(Drawback.DATA_ERROR)
                             || chosenVerdict.drawbacks().contains(Drawback.DOWNTIMED)) {
                         add(Kind.LAST_RESORT, "as a last resort, " + chosenVerdict.describe());
                     }

@@ -19,7 +19,7 @@ public record Warning(Kind kind, String sentence) {
         LAST_RESORT,
         /** A downtimed replica ranks after the others, and would still be promoted if it were the only candidate. */
         DOWNTIMED_REPLICA,
-        /** A replica may lack rows because of a current or former replication or binary log filter. */
+        /** A replica may lack rows because of a data error, or a current or former replication or binary log filter. */
         INCOMPLETE_DATA,
         /** Errant transactions of a replica could be copied to the successor. */
         ERRANT_DONOR,
