@@ -212,8 +212,7 @@ class ReturningServersIT {
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
             assertThat(rows.areAllPresentOn(replica)).isFalse();
             assertThat(result.loss().flatMap(RecoveryRecord.Loss::count)).contains(20L);
-            // The loss makes the recovery unsuccessful only if semi-sync had guaranteed these rows.
-            assertThat(result.isSuccessful()).isEqualTo(!isSemiSync);
+            assertThat(result.isSuccessful()).isFalse();
         }
     }
 

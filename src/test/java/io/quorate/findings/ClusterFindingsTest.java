@@ -278,6 +278,15 @@ class ClusterFindingsTest {
     }
 
     @Test
+    void acknowledgingIsNotAdvisedIfNoReplicaCouldBePromoted() {
+        fleet.failOver();
+        fleet.observe("db2 refused gtid=1-40\n+ db3 io-error gtid=1-7,30-40");
+
+        assertThat(finding("failover_blocked").action().kind()).isEqualTo(Kind.SHOW_READINESS);
+        assertThat(pendingFailovers()).isEmpty();
+    }
+
+    @Test
     void aFailoverIsPendingOnlyIfOneObstacleRemains() {
         fleet.beginDowntime("db1");
         fleet.observe(TestFleet.DEAD_PRIMARY);
