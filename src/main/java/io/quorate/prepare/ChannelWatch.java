@@ -47,8 +47,16 @@ record ChannelWatch(ServerGateway replica, String name, ServerGateway source) im
 
     /** A lagging replica only has to advance, and a delayed replica only has to receive. */
     void awaitProgress() throws SQLException, ServerException, InterruptedException {
+        GtidSet expected = executed(source);
+        ReplicationChannel first = read();
+        // After a move by GTID, the coordinates can stay behind until the source logs another transaction.
+        if (first.usesGtid()
+                && first.isReplicating()
+                && MissingTransactions.of(executed(replica), expected, first).isEmpty()) {
+            return;
+        }
         BinlogCoordinates end = sourceEnd();
-        BinlogCoordinates start = progress(read());
+        BinlogCoordinates start = progress(first);
         await(
                 channel ->
                         hasReached(progress(channel), end) || !progress(channel).equals(start),

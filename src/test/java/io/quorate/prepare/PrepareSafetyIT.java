@@ -12,6 +12,7 @@ import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -296,5 +298,22 @@ class PrepareSafetyIT {
         assertThat(executed(second)).isEqualTo(executed(first));
         assertThat(prepare.on(servers, "--yes", "--replicate").expect(0).statements())
                 .isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void failsIfARunningReplicaAppliesNothing() throws IOException, SQLException {
+        use(ServerDistribution.MARIADB_11_4);
+        prepare.on(servers, "--yes", "--replicate").expect(0);
+        first.execute(DUMP);
+        assertReplicatesEachRowOnce();
+        prepare.on(servers, "--yes").expect(0);
+        try (Connection connection = second.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("LOCK TABLES shop.payments READ");
+            first.execute("INSERT INTO shop.payments VALUES (2)");
+            prepare.on(servers, "--yes").expect(1);
+        }
+        prepare.on(servers, "--yes").expect(0);
     }
 }
