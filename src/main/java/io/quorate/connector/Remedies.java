@@ -42,6 +42,9 @@ public final class Remedies {
                             : "Quorate does not support this authentication method. " + CHANGE_PLUGIN);
         }
         String remedy = switch (error.getErrorCode()) {
+            case 1129 ->
+                "Run TRUNCATE TABLE performance_schema.host_cache on the server (MariaDB: FLUSH HOSTS), and raise max_connect_errors";
+            case 1130 -> "Create the accounts for that host, or correct its reverse DNS entry";
             case 1184 ->
                 message.contains("init_connect")
                         ? "Correct init_connect, or grant the account the privileges to run it"

@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.model.proxies.ProxyStatus;
@@ -30,11 +31,12 @@ final class ProxyFindings {
                     && age.compareTo(MISROUTE_GRACE) > 0
                     && !isExplainedByPrimary(proxy, facts)
                     && !isUnroutedDriver(proxy)) {
-                findings.add(finding(
-                        FindingCode.PROXY_MISROUTED,
-                        proxy,
-                        "does not bring writes to the primary",
-                        "Check that the proxy runs and lists the primary, and that the primary is writable."));
+                findings.add(
+                        finding(
+                                FindingCode.PROXY_MISROUTED,
+                                proxy,
+                                "does not bring writes to the primary",
+                                "Check that the proxy runs and lists the primary, and that the primary is writable and accepts the proxy's host."));
             } else if (proxy.condition() == Condition.HELD && age.compareTo(HOLD_GRACE) > 0) {
                 findings.add(
                         finding(
@@ -50,6 +52,22 @@ final class ProxyFindings {
                         "cannot be controlled",
                         "Restore the proxy, or remove it from the configuration. Until then, takeovers are refused,"
                                 + " and the proxy does not follow a failover."));
+            } else if (proxy.condition() == Condition.FAILING && age.compareTo(MISROUTE_GRACE) > 0) {
+                findings.add(
+                        finding(
+                                FindingCode.PROXY_FAILING,
+                                proxy,
+                                "may not bring writes to the primary",
+                                "Let the topology account log in through the proxy. A refused login is tried again after 10 minutes."));
+            } else if (proxy.condition() == Condition.OK
+                    && proxy.writerAddress().isEmpty()
+                    && !proxy.type().equals(ProxyDefinition.DRIVER_TYPE)) {
+                findings.add(finding(
+                                FindingCode.PROXY_FAILING,
+                                proxy,
+                                "has no writerAddress, so Quorate cannot check that applications reach the primary",
+                                "Add writerAddress to the proxy's entry in Proxies.")
+                        .withSeverity(FindingSeverity.INFO));
             }
         }
         return findings;
@@ -73,8 +91,8 @@ final class ProxyFindings {
     private static DraftFinding finding(FindingCode code, ProxyStatus proxy, String condition, String remedy) {
         return DraftFinding.of(
                         code,
-                        "Proxy " + proxy.name() + " (" + proxy.address() + ") " + condition + ": "
-                                + proxy.problem().orElse(""),
+                        "Proxy " + proxy.name() + " (" + proxy.address() + ") " + condition
+                                + proxy.problem().map(problem -> ": " + problem).orElse(""),
                         Actions.instruction(FindingAction.Kind.NONE, remedy))
                 .withSubject(proxy.name())
                 .withSince(Optional.of(proxy.since()));

@@ -18,7 +18,8 @@ final class ProxyGauges {
             gauges.setBoolean(
                     "proxy.up",
                     "Whether the proxy answers and accepts Quorate's commands.",
-                    status.condition() != ProxyStatus.Condition.FAILING,
+                    status.condition() != ProxyStatus.Condition.FAILING
+                            || status.state().isPresent(),
                     labels);
             status.state().ifPresent(state -> {
                 gauges.setBoolean(

@@ -8,11 +8,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.model.proxies.ProxyStatus;
+import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +23,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +72,55 @@ class ProxyControlIT {
 
             failOverFromAHungPrimary(fixture, haproxy, target);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void reportsAProxyWhoseHostThePrimaryHasBlocked() throws IOException {
+        assumeTrue(SandboxHaProxy.findProgram().isPresent(), "HAProxy is not installed");
+        assumeTrue(!ClientAddress.forNodes().equals("127.0.0.1"), "reverse lookups of loopback addresses hang");
+        try (FailoverFixture fixture =
+                        FailoverFixture.start(ServerDistribution.MYSQL_8_4, builder -> builder.replicas(1), SETTINGS);
+                SandboxHaProxy haproxy = SandboxHaProxy.start(
+                        folder,
+                        "shop",
+                        fixture.servers().servers().stream()
+                                .map(SandboxServer::key)
+                                .toList())) {
+            fixture.load().stop();
+            // MySQL never blocks 127.0.0.1.
+            Path configuration = folder.resolve("haproxy.cfg");
+            Files.writeString(
+                    configuration,
+                    Files.readString(configuration).replaceFirst("(?m)^defaults.*", "$0\n    source 127.0.0.3"));
+            haproxy.restart();
+            fixture.node().editConfiguration(Map.of("Proxies", Map.of("lb", haproxy.definition())));
+            fixture.node().reload();
+            awaitRoute(fixture, fixture.primary());
+
+            // A login of the node resets the count of errors.
+            awaitThat("the proxy's host is blocked").until(() -> abortLogins(haproxy.writerAddress()));
+
+            awaitThat("the blocked proxy is critical")
+                    .until(() -> findings(fixture).contains("proxy_misrouted"));
+            String remedy = "TRUNCATE TABLE performance_schema.host_cache";
+            assertThat(fixture.operator().read("v2/findings").toString()).contains(remedy);
+            fixture.primary().execute(remedy);
+            awaitRoute(fixture, fixture.primary());
+        }
+    }
+
+    /** Returns whether the server has sent an error instead of its greeting. */
+    private static boolean abortLogins(InstanceKey address) throws IOException {
+        for (int i = 0; i < 150; i++) {
+            try (Socket client = new Socket(address.host(), address.port())) {
+                byte[] start = client.getInputStream().readNBytes(5);
+                if (start.length == 5 && start[4] == (byte) 0xFF) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static void takeOverWithoutErrors(FailoverFixture fixture, SandboxHaProxy haproxy, SandboxServer target)

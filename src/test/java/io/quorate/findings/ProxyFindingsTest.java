@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProxyFindingsTest {
 
     private final TestFleet fleet = new TestFleet();
+    private Optional<String> writerAddress = Optional.of("lb:3306");
 
     @ParameterizedTest
     @CsvSource({
@@ -50,6 +51,14 @@ class ProxyFindingsTest {
         assertThat(codes()).containsExactly("failover_running");
     }
 
+    @Test
+    void reportsAProxyWithoutAnAddressToCheck() {
+        writerAddress = Optional.empty();
+        publish("lb1", "shop", Condition.OK, 60);
+
+        assertThat(codes()).containsExactly("proxy_failing");
+    }
+
     private void publish(String name, String cluster, Condition condition, int seconds) {
         Instant now = fleet.ports.clock().instant();
         fleet.ports
@@ -60,7 +69,7 @@ class ProxyFindingsTest {
                         "haproxy",
                         cluster,
                         "/socket",
-                        Optional.empty(),
+                        writerAddress,
                         condition,
                         Optional.of(new ProxyState(List.of(key("db1")), List.of(), false))
                                 .filter(state -> condition != Condition.FAILING),

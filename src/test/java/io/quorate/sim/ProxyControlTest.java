@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -233,6 +234,27 @@ class ProxyControlTest {
 
             proxy.setHealth(SimProxy.Health.UP);
             sim.sleep(TWO_CHECKS.multipliedBy(2));
+            assertThat(proxyFindings(sim)).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1129, proxy_misrouted, 10",
+        "1130, proxy_misrouted, 10",
+        "1040, proxy_failing, 10",
+        "9001, proxy_failing, 10",
+        "1045, proxy_failing, 600"
+    })
+    void aRefusedLoginThroughAProxyIsAFinding(int errorNumber, String code, int secondsToClear) {
+        Simulation.run(sim -> {
+            start(sim);
+            sim.network().setProxyLoginError(errorNumber);
+            sim.sleep(Duration.ofSeconds(20));
+            assertThat(proxyFindings(sim)).containsOnly(code);
+
+            sim.network().setProxyLoginError(0);
+            sim.sleep(Duration.ofSeconds(secondsToClear));
             assertThat(proxyFindings(sim)).isEmpty();
         });
     }

@@ -43,7 +43,10 @@ public enum FindingCode {
     FENCED_SERVER_WRITABLE(CRITICAL, QUORATE, "A former primary that must be read-only accepts writes."),
     PROXY_MISROUTED(CRITICAL, OUTSIDE, "Writes through a proxy have not reached exactly the primary for 10 seconds."),
     PROXY_HELD(CRITICAL, OUTSIDE, "A proxy has held new connections for a takeover for 15 seconds."),
-    PROXY_FAILING(WARNING, OUTSIDE, "A proxy does not answer, or refuses Quorate's commands."),
+    PROXY_FAILING(
+            WARNING,
+            OUTSIDE,
+            "A proxy cannot be controlled, or the path through it cannot be checked. Info if it has no `writerAddress`."),
     FENCE_UNCONFIRMED(WARNING, OUTSIDE, "A former primary has not been seen read-only since the failover."),
     DURABILITY_AT_RISK(
             WARNING, OUTSIDE, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),

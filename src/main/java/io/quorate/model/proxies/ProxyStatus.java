@@ -32,7 +32,7 @@ public record ProxyStatus(
         HELD,
         /** Writes through the proxy do not reach exactly the primary. */
         MISROUTED,
-        /** The proxy does not answer or refuses Quorate's commands, but is not known to misroute writes. */
+        /** The proxy cannot be controlled, or the path through it cannot be checked. It is not known to misroute writes. */
         FAILING
     }
 }

@@ -65,6 +65,11 @@ public final class SqlErrors {
                 || (error.getErrorCode() == 0 && Remedies.isUnusablePlugin(error));
     }
 
+    /** Whether the server refuses every client of a host: it is blocked (1129), or no account allows it (1130). */
+    public static boolean isHostRefused(int errorNumber) {
+        return errorNumber == 1129 || errorNumber == 1130;
+    }
+
     /** Whether the same statement may succeed later on the same connection. */
     public static boolean isTemporary(SQLException error) {
         return isTooManyConnections(error) || INTERRUPTED.contains(error.getErrorCode());

@@ -2,14 +2,13 @@ package io.quorate.proxy.control;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.IdentityReader;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.SqlErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Set;
 
 /**
  * Logs in through a proxy's writer address, as an application does, and checks that one given primary answers. The
@@ -17,10 +16,14 @@ import org.slf4j.LoggerFactory;
  */
 final class PathCheck {
 
-    /** @param since when the path was last seen working, or else when it was first tried */
-    record Failure(String problem, Instant since) {}
+    /**
+     * @param isProven whether applications cannot reach the primary; false if the path could not be checked
+     * @param since when the check last had another result, or else when it was first tried
+     */
+    record Failure(String problem, boolean isProven, Instant since) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(PathCheck.class);
+    /** Errors of a locked account. */
+    private static final Set<Integer> ACCOUNT_LOCKED = Set.of(3955, 4151);
 
     private static final Duration INTERVAL = Duration.ofSeconds(4);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -68,7 +71,7 @@ final class PathCheck {
         return primary;
     }
 
-    /** Empty unless the latest check reached the primary directly, but not through the proxy. */
+    /** Empty if the latest check reached the primary through the proxy, or no check has ended yet. */
     Optional<Failure> failure() {
         return failure;
     }
@@ -88,22 +91,37 @@ final class PathCheck {
     }
 
     private void run() {
-        Duration pause = INTERVAL;
-        Optional<String> problem = Optional.empty();
         try {
-            problem = findProblem();
-        } catch (ServerException e) {
-            // The primary's own failure has a finding of its own, and a refused login shows nothing about the path.
-            if (!e.failure().isUnreachable() && e.failure().kind() != ProbeFailure.Kind.TOO_MANY_CONNECTIONS) {
-                pause = INTERVAL_AFTER_REFUSED_LOGIN;
-                LOG.warn("Cannot check which server answers at {}: {}", address, e.getMessage());
+            Optional<String> problem = findProblem();
+            if (problem.isPresent()) {
+                recordFailure(problem.get(), /* isProven= */ true);
+            } else {
+                failure = Optional.empty();
+                workedAt = context.tasks().instant();
+                nextLogin = context.tasks().deadline(INTERVAL);
             }
+        } catch (ServerException e) {
+            recordFailure(
+                    "cannot check which server answers at " + address + ": " + e.getMessage(), /* isProven= */ false);
+            nextLogin = context.tasks().deadline(isRefusedLogin(e) ? INTERVAL_AFTER_REFUSED_LOGIN : INTERVAL);
         }
-        failure = problem.map(text -> new Failure(text, workedAt));
-        if (problem.isEmpty()) {
-            workedAt = context.tasks().instant();
-            nextLogin = context.tasks().deadline(pause);
-        }
+    }
+
+    private void recordFailure(String problem, boolean isProven) {
+        Instant since = failure.map(last -> last.isProven() == isProven
+                        ? last.since()
+                        : context.tasks().instant())
+                .orElse(workedAt);
+        failure = Optional.of(new Failure(problem, isProven, since));
+    }
+
+    /** A handshake that the driver gives up has no error number, and counts towards {@code max_connect_errors}. */
+    private static boolean isRefusedLogin(ServerException error) {
+        return switch (error.failure().kind()) {
+            case ACCESS_DENIED, TLS -> true;
+            case SERVER_ERROR -> error.errorNumber() == 0 || ACCOUNT_LOCKED.contains(error.errorNumber());
+            case REFUSED, TIMEOUT, UNKNOWN_HOST, TOO_MANY_CONNECTIONS -> false;
+        };
     }
 
     private Optional<String> findProblem() throws ServerException {
@@ -112,6 +130,9 @@ final class PathCheck {
         try {
             reached = Optional.of(throughProxy.read());
         } catch (ServerException e) {
+            if (SqlErrors.isHostRefused(e.errorNumber())) {
+                return Optional.of("the server refuses all clients from the proxy's host: " + e.getMessage());
+            }
             if (!e.failure().isUnreachable()) {
                 throw e;
             }

@@ -57,7 +57,7 @@ final class ProxyReporter {
                     now());
         } else if (pathFailure.isPresent()) {
             publish(
-                    Condition.MISROUTED,
+                    pathFailure.get().isProven() ? Condition.MISROUTED : Condition.FAILING,
                     read,
                     pathFailure.get().problem(),
                     pathFailure.get().since());
@@ -72,10 +72,10 @@ final class ProxyReporter {
             LOG.warn("Cannot control {}", managed.describe(problem));
         }
         Optional<PathCheck.Failure> pathFailure = checkPath(primary);
-        boolean hasMissedPromotion = pathCheck.isEmpty()
+        boolean hasMissedPromotion = (pathCheck.isEmpty() || pathFailure.isPresent())
                 && !lastWriters.isEmpty()
                 && primary.filter(server -> !lastWriters.contains(server.key())).isPresent();
-        if (pathFailure.isPresent()) {
+        if (pathFailure.filter(PathCheck.Failure::isProven).isPresent()) {
             publish(
                     Condition.MISROUTED,
                     Optional.empty(),

@@ -56,6 +56,7 @@ public final class SimGateways implements ServerGateways {
     @Override
     public Optional<IdentityReader> forIdentity(InstanceKey address, InstanceKey member, Duration timeout) {
         return Optional.of(() -> {
+            network.checkLoginAt(address);
             InstanceKey server = network.reachedAt(address).map(SimServer::key).orElse(address);
             Connection connection = new Connection(this, server, timeout, LIMITS.connect());
             try {

@@ -3,6 +3,9 @@ package io.quorate.sim.server;
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.SqlErrors;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +32,7 @@ public final class SimNetwork {
     private final long startedAt;
     private final Map<InstanceKey, SimServer> servers = new LinkedHashMap<>();
     private final Map<InstanceKey, Supplier<Optional<SimServer>>> proxies = new HashMap<>();
+    private int proxyLoginError;
     private final Set<Link> cutLinks = new HashSet<>();
     private final List<Write> writes = new ArrayList<>();
     private final List<String> unmodelledCalls = new ArrayList<>();
@@ -94,6 +98,18 @@ public final class SimNetwork {
 
     public void addProxy(InstanceKey writerAddress, Supplier<Optional<SimServer>> reachedServer) {
         proxies.put(writerAddress, reachedServer);
+    }
+
+    /** Makes logins through a proxy fail with this error number; 0 lets them succeed. */
+    public void setProxyLoginError(int errorNumber) {
+        proxyLoginError = errorNumber;
+    }
+
+    void checkLoginAt(InstanceKey address) throws ServerException {
+        if (proxyLoginError != 0 && proxies.containsKey(address)) {
+            throw SqlErrors.toServerException(
+                    address, new SQLException("login refused", "HY000", proxyLoginError), /* isPartial= */ false);
+        }
     }
 
     /** The server at the address, or behind the proxy at the address. */
