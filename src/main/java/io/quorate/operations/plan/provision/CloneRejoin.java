@@ -59,6 +59,14 @@ record CloneRejoin(Rejoin rejoin) {
                                 + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
     }
 
+    /** Source: MySQL manual, "Cloning Remote Data". */
+    private static Optional<String> unsupportedAddress(InstanceKey donor) {
+        return donor.host().contains(":")
+                ? Optional.of(
+                        "CLONE INSTANCE accepts no IPv6 address; give the server a host name, and discover it by that name")
+                : Optional.empty();
+    }
+
     /** @param mayUseHooks whether hooks may copy the data if the server has no clone plugin */
     PlanningResult plan(CopyOptions options, boolean mayUseHooks, PlanContext planContext) {
         String remedy = "if its data is wrong, run stop-replica " + rejoin.server() + " and then rebuild it";
@@ -71,8 +79,9 @@ record CloneRejoin(Rejoin rejoin) {
                     return new DonorChoice(
                                     new DonorRules(pair.rejoiningServer(), pair.successor(), planContext),
                                     other -> usesHooks
-                                            ? seriesMismatch(version, other)
-                                            : versionMismatch(version, other))
+                                            ? seriesMismatch(version, other.version())
+                                            : versionMismatch(version, other.version())
+                                                    .or(() -> unsupportedAddress(other.key())))
                             .choose(options.donor())
                             .check(donor -> checkReplicationAccountKnown(pair, planContext))
                             .plan(donor -> buildPlan(pair, donor, usesHooks, planContext));

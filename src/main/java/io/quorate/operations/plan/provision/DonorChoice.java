@@ -4,7 +4,6 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ServerVersion;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
 import io.quorate.operations.plan.Checked;
@@ -20,9 +19,9 @@ import java.util.stream.Stream;
  * Chooses the server whose data is copied. A replica of the recipient's future source is preferred to that source,
  * because a replica serves no writes.
  *
- * @param versionMismatch returns why the recipient cannot use a copy of a server with this version
+ * @param methodObstacle returns why the clone plugin or the copy hooks cannot copy this server
  */
-record DonorChoice(DonorRules rules, Function<ServerVersion, Optional<String>> versionMismatch) {
+record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> methodObstacle) {
 
     /** @param requested the operator's choice, which must pass the same checks but need not be in service, nor be allowed to become the primary */
     Checked<Instance> choose(Optional<InstanceKey> requested) {
@@ -95,7 +94,6 @@ record DonorChoice(DonorRules rules, Function<ServerVersion, Optional<String>> v
     }
 
     private Optional<String> objection(Member donor) {
-        return rules.objection(donor)
-                .or(() -> donor.instance().map(Instance::version).flatMap(versionMismatch));
+        return rules.objection(donor).or(() -> donor.instance().flatMap(methodObstacle));
     }
 }

@@ -85,6 +85,15 @@ class ProvisioningTest {
     }
 
     @Test
+    void aServerWithAnIpv6AddressIsNoCloneDonor() {
+        String topology = topology("", "", "lag=600s", "").replace("db2", "[::1]:3306");
+
+        assertThat(steps(REBUILD, topology)).contains(cloneOf("db3"));
+        assertThat(refusalCode(rebuild(false, Optional.of(key("[::1]:3306"))), topology))
+                .contains(RefusalCode.NO_SUITABLE_SERVER);
+    }
+
+    @Test
     void thePrimaryIsTheLastChoice() {
         assertThat(steps(REBUILD, topology("", "lag=600s", "maintenance", ""))).contains(cloneOf("db2"));
         assertThat(steps(REBUILD, topology("", "stopped", "maintenance", ""))).contains(cloneOf("db1"));
