@@ -50,6 +50,7 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
                         .requireReachable(replica.source())
                         .check(source -> checkGtidSupported(replica, source))
                         .check(source -> checkNotPurged(replica, source))
+                        .check(source -> checkNoGap(replica, source, planContext))
                         .refusal())
                 .plan(replica -> enable(replica, planContext));
     }
@@ -97,10 +98,58 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
                 .because(Cause.CANNOT_ENABLE_GTID.of(key)));
     }
 
+    /**
+     * A MySQL replica that was restored without {@code gtid_purged} would apply old transactions again. Such a gap looks
+     * like a backlog, so a replica that does not keep up must have all of the source's GTIDs.
+     */
+    private Optional<Refusal> checkNoGap(Replica replica, Instance source, PlanContext planContext) {
+        boolean isComplete = replica.instance()
+                .gtid()
+                .executed()
+                .flatMap(executed -> source.gtid().executed().map(executed::contains))
+                .orElse(false);
+        return isComplete || replica.instance().version().isMariaDb() || keepsUp(replica, planContext)
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                                RefusalCode.WRONG_STATE,
+                                key + " lacks GTIDs of " + source.key()
+                                        + ", and may already have applied those transactions",
+                                "let it catch up without a delay, then retry")
+                        .because(Cause.CANNOT_ENABLE_GTID.of(key)));
+    }
+
+    private static boolean keepsUp(Replica replica, PlanContext planContext) {
+        return replica.channel().isReplicating()
+                && replica.channel().configuredDelay().isZero()
+                && replica.instance()
+                        .lag()
+                        .fold(
+                                lag -> lag.compareTo(planContext
+                                                .policy()
+                                                .thresholds()
+                                                .maintenanceLag())
+                                        <= 0,
+                                () -> false);
+    }
+
     private PlanningResult enable(Replica replica, PlanContext planContext) {
         Positioning positioning =
                 replica.instance().version().isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
         List<Step> steps = new ArrayList<>();
+        if (positioning == Positioning.ORACLE_GTID && keepsUp(replica, planContext)) {
+            planContext
+                    .member(replica.source())
+                    .flatMap(Member::instance)
+                    .flatMap(source -> source.gtid().executed())
+                    .ifPresent(gtids -> steps.add(new Step.AwaitExecuted(
+                            key,
+                            gtids,
+                            planContext
+                                    .policy()
+                                    .thresholds()
+                                    .maintenanceLag()
+                                    .plus(planContext.policy().replicaTimeout()))));
+        }
         steps.add(replica.stopStep());
         if (positioning == Positioning.MARIADB_GTID) {
             steps.add(new BinlogStep.SetSlavePosFromCoordinates(

@@ -10,6 +10,7 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -163,6 +164,7 @@ class GtidOperationsTest {
         String filePositionTopology = "* gtid-mode=ON\ndb1 no-gtid\n+ db2 no-gtid";
         assertThat(steps(plan(filePositionTopology, new EnableGtid(key("db2")))))
                 .containsExactly(
+                        "db2: wait until it has executed 00000000-0000-0000-0000-000000000001:1-1000 (at most 30 s)",
                         "db2: stop replication",
                         "db2: replicate from db1:3306, by GTID",
                         "db2: start replication",
@@ -170,6 +172,20 @@ class GtidOperationsTest {
         assertThat(refusalCode(plan("db1\n+ db2", new EnableGtid(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(refusalCode(plan("db1 no-gtid\n+ db2 no-gtid", new EnableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.NO_GTID);
+    }
+
+    @Test
+    void enablesGtidOnlyOnceTheReplicaHasAllGtidsOfItsSource() {
+        String topology = "* gtid-mode=ON\ndb1 no-gtid gtid=1-1000\n+ db2 no-gtid gtid=501-1000";
+
+        assertThat(((PlanningResult.Ready) plan(topology, new EnableGtid(key("db2"))))
+                        .plan()
+                        .steps())
+                .first()
+                .isInstanceOfSatisfying(
+                        Step.AwaitExecuted.class, wait -> assertThat(wait.key()).isEqualTo(key("db2")));
+        assertThat(refusalCode(plan(topology + " stopped", new EnableGtid(key("db2")))))
+                .isEqualTo(RefusalCode.WRONG_STATE);
     }
 
     @Test
