@@ -20,6 +20,9 @@ import java.util.function.BooleanSupplier;
  * {@link #close()}, which cancels the running call. A call to an unresponsive server ends within its timeout, plus
  * network latency. Time spent logging in does not count towards the timeout, provided that the server keeps replying.
  *
+ * <p>A changing statement is sent at most once. A server that has restarted since this gateway first reached it is made
+ * writable only after a {@link #probe}.
+ *
  * <p>Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; empty for the default channel.
  */
 public interface ServerGateway extends AutoCloseable {
@@ -71,6 +74,11 @@ public interface ServerGateway extends AutoCloseable {
      * the source's probe. A failed optional query leaves its values unknown; a failed required query throws.
      */
     Instance probe() throws ServerException;
+
+    /** How long the server has been running. An implementation may answer while the server is too busy for a probe. */
+    default Duration uptime() throws ServerException {
+        return probe().uptime();
+    }
 
     /**
      * Reads only the channels and the executed GTID set, in one round trip on an established connection. Meant for use

@@ -18,6 +18,7 @@ final class LinkConnection {
     private final Socket server;
     private volatile Optional<String> account = Optional.empty();
     private volatile boolean isClosed;
+    private volatile boolean dropsReplies;
 
     LinkConnection(StallableLink link, Socket client, Socket server) {
         this.link = link;
@@ -65,6 +66,9 @@ final class LinkConnection {
                 if (!link.awaitNotStalled(this) || (fromClient && link.cutIfFatal(buffer, count))) {
                     return;
                 }
+                if (dropsReplies || (fromClient && resetIfRequested(buffer, count))) {
+                    return;
+                }
                 LockSupport.parkNanos(link.delay().toNanos());
                 out.write(buffer, count, link.roundTrip().dividedBy(2).plus(handshakeDelay));
                 handshakeDelay = Duration.ZERO;
@@ -75,8 +79,27 @@ final class LinkConnection {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            out.finish();
+            if (!dropsReplies) {
+                out.finish();
+            }
         }
+    }
+
+    private boolean resetIfRequested(byte[] request, int length) throws IOException {
+        StallableLink.Reset reset = link.takeReset(request, length).orElse(null);
+        if (reset == null) {
+            return false;
+        }
+        dropsReplies = true;
+        try {
+            if (reset.isDelivered()) {
+                server.getOutputStream().write(request, 0, length);
+            }
+            reset.action().run();
+        } finally {
+            close();
+        }
+        return true;
     }
 
     void close() {

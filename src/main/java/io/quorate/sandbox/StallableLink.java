@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A loopback TCP proxy in front of a server that simulates network faults: stalls, disconnects and latency. It reads
@@ -35,6 +37,7 @@ public final class StallableLink implements AutoCloseable {
     private Predicate<Optional<String>> stallFilter = user -> false;
     private Optional<String> rejectedAccount = Optional.empty();
     private volatile Optional<String> fatalText = Optional.empty();
+    private final AtomicReference<@Nullable Reset> pendingReset = new AtomicReference<>();
     private Duration delay = Duration.ZERO;
     private volatile Duration roundTrip = Duration.ZERO;
 
@@ -127,6 +130,24 @@ public final class StallableLink implements AutoCloseable {
     /** Cuts the link instead of forwarding the next unencrypted request that contains this text. */
     public void cutBefore(String text) {
         fatalText = Optional.of(text);
+    }
+
+    record Reset(String text, boolean isDelivered, Runnable action) {}
+
+    /**
+     * Runs the action at the next unencrypted request that contains this text, and then closes that connection. The
+     * client gets no reply, and notices nothing while the action runs.
+     *
+     * @param isDelivered whether the server gets the request before the action runs
+     */
+    public void resetAt(String text, boolean isDelivered, Runnable action) {
+        pendingReset.set(new Reset(text, isDelivered, action));
+    }
+
+    Optional<Reset> takeReset(byte[] request, int length) {
+        return Optional.ofNullable(pendingReset.get())
+                .filter(reset -> new String(request, 0, length, StandardCharsets.ISO_8859_1).contains(reset.text())
+                        && pendingReset.compareAndSet(reset, null));
     }
 
     /** Returns whether the request has cut the link. */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * time spent logging in, as long as the server keeps replying during the login.
  *
  * <p>If a reused connection turns out to be broken, the server may merely have closed it as idle or have restarted. The
- * call is then retried once on a new connection, which fails fast if the server is down.
+ * call is then retried once on a new connection, which fails fast if the server is down. A call that has sent a changing
+ * statement is never retried: it fails with {@link ServerException#isChangeUnconfirmed}.
  */
 public final class ConnectionGuard {
 
@@ -57,6 +58,11 @@ public final class ConnectionGuard {
     /** Work to run on the connection. */
     public interface Call<T> {
         T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
+
+        /** Whether the whole call may run twice, whatever it sends. A probe's configured queries can be any SQL. */
+        default boolean isRepeatable() {
+            return false;
+        }
 
         /** Invoked before the call runs on a new connection. */
         default void onReconnect() {}
@@ -150,17 +156,19 @@ public final class ConnectionGuard {
             Deadline deadline =
                     Deadline.in(remaining.plus(openConnection.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
             Watchdog.Guard guard = watchdog.guard(deadline.remaining().plus(call.gracePeriod()), openConnection::abort);
+            openConnection.beginCall(!call.isRepeatable());
             try (guard) {
                 return runCall(call, openConnection, deadline);
             } catch (ServerException e) {
                 if (guard.hasFired()) {
                     throw SqlErrors.timeout(key, timeout, e, call.hasPartialResult());
                 }
-                boolean isStale = isReused
-                        && connection == null
-                        && e.failure().kind() != ProbeFailure.Kind.TIMEOUT
-                        && !isCancelled;
-                if (!isStale) {
+                boolean isBroken =
+                        connection == null && e.failure().kind() != ProbeFailure.Kind.TIMEOUT && !isCancelled;
+                if (isBroken && openConnection.hasSentChange()) {
+                    throw e.withUnconfirmedChange();
+                }
+                if (!isBroken || !isReused) {
                     throw e;
                 }
             }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The statements that an observe-only node may send. Anything not listed here is refused. */
+/** The statements that change no server. Only these may be sent by an observe-only node, or be sent a second time. */
 final class ReadOnlySql {
 
     /** Makes the server refuse writes that are not visible in the SQL text, such as those of a stored function. */

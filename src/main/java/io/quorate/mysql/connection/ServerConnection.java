@@ -10,6 +10,7 @@ import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
 import java.io.IOException;
+import java.net.SocketException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,6 +30,11 @@ public final class ServerConnection implements Session {
 
     private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
 
+    /** A firewall or a reboot can end a connection without notice, but not within this time of a reply. */
+    private static final Duration TRUSTED_IDLE_TIME = Duration.ofSeconds(1);
+
+    private static final Duration IDLE_PING_TIMEOUT = Duration.ofSeconds(2);
+
     private final Connection connection;
 
     private final SocketTransport transport;
@@ -40,6 +46,9 @@ public final class ServerConnection implements Session {
     private final String sessionSetup;
     private final long openedAt = System.nanoTime();
     private int socketTimeoutMillis;
+    private long lastReplyAt = System.nanoTime();
+    private boolean tracksChanges;
+    private boolean hasSentChange;
     private Duration readTimeout = Duration.ZERO;
     private Duration roundTrip = MAX_ROUND_TRIP;
 
@@ -106,8 +115,39 @@ public final class ServerConnection implements Session {
         readTimeout = timeout;
     }
 
+    /** @param mayChangeServer false if the call's statements need not be classified */
+    void beginCall(boolean mayChangeServer) {
+        tracksChanges = mayChangeServer;
+        hasSentChange = false;
+    }
+
+    /** Whether the current call has sent, or begun to send, a statement that may change the server. */
+    boolean hasSentChange() {
+        return hasSentChange;
+    }
+
+    /** Finds a stale connection while the call can still be repeated. A connection in steady use needs no round trip. */
+    private void requireAlive() throws SQLException {
+        if (transport.hasEnded()) {
+            throw staleError("the connection was closed while it was idle");
+        }
+        if (System.nanoTime() - lastReplyAt > TRUSTED_IDLE_TIME.toNanos()) {
+            try {
+                ping(Deadline.shorter(readTimeout, IDLE_PING_TIMEOUT).plus(roundTrip));
+            } catch (SQLException e) {
+                throw staleError("the idle connection did not answer a ping");
+            }
+        }
+    }
+
+    /** Never a timeout, because only a new connection shows whether the server itself is unresponsive. */
+    private static SQLException staleError(String reason) {
+        return new SQLException(reason, "08S01", new SocketException(reason));
+    }
+
     private void recordRoundTrip(long startedAt) {
-        roundTrip = Deadline.shorter(roundTrip, Duration.ofNanos(System.nanoTime() - startedAt));
+        lastReplyAt = System.nanoTime();
+        roundTrip = Deadline.shorter(roundTrip, Duration.ofNanos(lastReplyAt - startedAt));
     }
 
     /** The fastest exchange on this connection: an estimate of the network's round-trip time. */
@@ -178,6 +218,10 @@ public final class ServerConnection implements Session {
     private List<List<Row>> executeBatch(List<String> statements) throws SQLException {
         if (isObserveOnly) {
             ReadOnlySql.require(statements);
+        }
+        if (tracksChanges && !hasSentChange && !statements.stream().allMatch(ReadOnlySql::allows)) {
+            requireAlive();
+            hasSentChange = true;
         }
         long startedAt = System.nanoTime();
         try {

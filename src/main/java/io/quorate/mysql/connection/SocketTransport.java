@@ -113,6 +113,11 @@ final class SocketTransport {
         }
     }
 
+    /** See {@link TimedSocket#hasEnded}. False on an {@link InMemoryNetwork}, which uses no such socket. */
+    synchronized boolean hasEnded() {
+        return socket != null && socket.hasEnded();
+    }
+
     synchronized boolean isConnected() {
         return socket != null && socket.isConnected();
     }

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -41,6 +42,22 @@ final class TimedSocket extends ChannelSocket {
             return channel.isConnected() && channel.socket().getInputStream().available() > 0;
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /**
+     * Whether an idle connection has been closed. Does not block. A server sends unrequested data only to announce that
+     * it closes the connection, so such data counts too, and is consumed.
+     */
+    boolean hasEnded() {
+        unwatch();
+        try {
+            channel.configureBlocking(false);
+            int count = channel.read(ByteBuffer.allocate(1));
+            channel.configureBlocking(true);
+            return count != 0;
+        } catch (IOException e) {
+            return true;
         }
     }
 

@@ -61,13 +61,10 @@ final class JdbcCloning implements Cloning {
                     + "(, .*)? ON \\*\\.\\* TO .*");
 
     private final SessionRunner calls;
-    private final SessionRunner nonRetryingCalls;
     private final Accounts accounts;
 
-    /** @param nonRetryingCalls runs statements that must not be retried if the connection breaks */
-    JdbcCloning(SessionRunner calls, SessionRunner nonRetryingCalls, Accounts accounts) {
+    JdbcCloning(SessionRunner calls, Accounts accounts) {
         this.calls = calls;
-        this.nonRetryingCalls = nonRetryingCalls;
         this.accounts = accounts;
     }
 
@@ -151,7 +148,7 @@ final class JdbcCloning implements Cloning {
 
     @Override
     public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
-        return nonRetryingCalls.call(session -> {
+        return calls.call(session -> {
             requireUnchanged(session, serverUuid, executed);
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
@@ -169,7 +166,7 @@ final class JdbcCloning implements Cloning {
         });
     }
 
-    /** The clone runs on a new connection, which could reach another server than the one that was checked. */
+    /** The clone may run on a new connection, which could reach another server than the one that was checked. */
     private static void requireUnchanged(Session session, String serverUuid, GtidSet executed) throws SQLException {
         boolean isUnchanged = session.query(IDENTITY).stream()
                 .anyMatch(row -> row.textOrEmpty("uuid").equalsIgnoreCase(serverUuid)

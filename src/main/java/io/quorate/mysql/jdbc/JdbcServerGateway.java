@@ -66,6 +66,7 @@ final class JdbcServerGateway implements ServerGateway {
     private final Function<MySqlSettings.TimeLimits, Limits> limitsSelector;
     private volatile Duration callTimeout;
     private final ProbeScript script;
+    private final KnownProcess knownProcess = new KnownProcess();
     private InstanceReader reader;
     private final ReplicationCommands commands;
     private final NetTimeoutOverride netTimeoutOverride;
@@ -106,7 +107,7 @@ final class JdbcServerGateway implements ServerGateway {
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
-        this.cloning = new JdbcCloning(calls, new NonRetryingCalls(), accounts);
+        this.cloning = new JdbcCloning(calls, accounts);
         this.channelSettings = new JdbcChannelSettings(
                 calls, commands, credentialsQuery, settings.probing().replicationAccount());
     }
@@ -157,6 +158,11 @@ final class JdbcServerGateway implements ServerGateway {
             public boolean hasPartialResult() {
                 return script.hasResponded();
             }
+
+            @Override
+            public boolean isRepeatable() {
+                return true;
+            }
         });
         if (!instance.impairments().missingPrivileges().isEmpty()
                 && script.accountHasRoles()
@@ -184,6 +190,7 @@ final class JdbcServerGateway implements ServerGateway {
         // A binlog server may report its source's UUID as its own.
         peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
         registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
+        knownProcess.accept();
         return instance;
     }
 
@@ -198,6 +205,11 @@ final class JdbcServerGateway implements ServerGateway {
             script.configure(latestSettings.probing());
             reader = new InstanceReader(latestSettings.probing(), peers);
         }
+    }
+
+    @Override
+    public Duration uptime() throws ServerException {
+        return call(callTimeout, JdbcServerLifecycle::uptime);
     }
 
     @Override
@@ -329,6 +341,9 @@ final class JdbcServerGateway implements ServerGateway {
             throws ServerException {
         Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
         call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
+            if (!readOnly) {
+                knownProcess.requireUnchanged(connection);
+            }
             commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
             return true;
         });
@@ -440,18 +455,6 @@ final class JdbcServerGateway implements ServerGateway {
         }
     }
 
-    /**
-     * Runs calls that must not be retried. It closes the connection before each call, because only a call on a reused
-     * connection is ever retried.
-     */
-    private final class NonRetryingCalls implements SessionRunner {
-        @Override
-        public <T> T call(SessionCallback<T> call) throws ServerException {
-            guard.close();
-            return JdbcServerGateway.this.call(callTimeout, call::run);
-        }
-    }
-
     private interface ConnectionFunction<T> {
         T apply(ServerConnection connection) throws SQLException, ServerException;
     }
@@ -471,13 +474,17 @@ final class JdbcServerGateway implements ServerGateway {
 
         @Override
         public T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
-            return body.run(connection, deadline);
+            knownProcess.onCallStarted();
+            T result = body.run(connection, deadline);
+            knownProcess.onCallSucceeded();
+            return result;
         }
 
         @Override
         public void onReconnect() {
             script.reset();
             commands.reset();
+            knownProcess.onReconnect();
         }
     }
 

@@ -8,11 +8,13 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SessionRunner;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 
 final class JdbcServerLifecycle implements ServerLifecycle {
 
     private static final String NOW = "SELECT UNIX_TIMESTAMP() AS now";
+    private static final String UPTIME = "SHOW GLOBAL STATUS LIKE 'Uptime'";
     private static final int MAX_CLOCK_READINGS = 5;
 
     private final SessionRunner calls;
@@ -32,13 +34,17 @@ final class JdbcServerLifecycle implements ServerLifecycle {
      */
     private static long startTime(Session session) throws SQLException {
         for (int reading = 0; reading < MAX_CLOCK_READINGS; reading++) {
-            List<List<Row>> results = session.queryAll(List.of(NOW, "SHOW GLOBAL STATUS LIKE 'Uptime'", NOW));
+            List<List<Row>> results = session.queryAll(List.of(NOW, UPTIME, NOW));
             long now = number(results.get(0), "now");
             if (now == number(results.get(2), "now")) {
                 return now - number(results.get(1), "value");
             }
         }
         throw new SQLException("the server answers too slowly to tell its start time");
+    }
+
+    static Duration uptime(Session session) throws SQLException {
+        return Duration.ofSeconds(number(session.query(UPTIME), "value"));
     }
 
     private static long number(List<Row> rows, String column) throws SQLException {

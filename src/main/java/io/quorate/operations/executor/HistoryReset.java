@@ -121,7 +121,7 @@ final class HistoryReset {
         if (!currentGtids.isEmpty()) {
             return Optional.of("its gtid_executed is not empty: " + currentGtids.toLine());
         }
-        Optional<String> failure = runWithRetries(() -> transactionHistory.setPurged(retainedGtids));
+        Optional<String> failure = setPurged(retainedGtids);
         if (failure.isPresent()) {
             return failure;
         }
@@ -138,19 +138,17 @@ final class HistoryReset {
                 + " gtid_purged = '" + retainedGtids.toLine() + "'";
     }
 
-    private interface Statement {
-        void run() throws ServerException;
-    }
-
-    /** Retries the statement. Returns the last failure; empty on success. */
-    private Optional<String> runWithRetries(Statement statement) {
+    /** Tries again only while the server shows no GTID. Returns the last failure; empty if the caller can check the result. */
+    private Optional<String> setPurged(GtidSet gtids) {
         Optional<String> failure = Optional.empty();
         for (int i = 0; i < ATTEMPTS; i++) {
             if (i > 0) {
                 tasks.sleep(RETRY_DELAY);
             }
             try {
-                statement.run();
+                if (i == 0 || status.read().executed().filter(GtidSet::isEmpty).isPresent()) {
+                    transactionHistory.setPurged(gtids);
+                }
                 return Optional.empty();
             } catch (ServerException e) {
                 failure = Optional.of(String.valueOf(e.getMessage()));

@@ -158,8 +158,7 @@ final class ServerStepsRun {
                     context,
                     this::rejectionReason,
                     () -> isRollbackForbidden = true);
-            return step.accept(calls)
-                    .run()
+            return runOrConfirm(step, calls, connection)
                     .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
                             ? new StepOutcome.RejectedByGuard(reason)
                             : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
@@ -170,11 +169,26 @@ final class ServerStepsRun {
         }
     }
 
+    private static Optional<String> runOrConfirm(Step step, StepCalls calls, ServerGateway connection)
+            throws ServerException {
+        try {
+            return step.accept(calls).run();
+        } catch (ServerException e) {
+            if (e.isChangeUnconfirmed() && StepEffects.isConfirmed(step, connection)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /**
      * Whether the statement may have taken effect despite the exception. A MySQL error number proves that the server
-     * rejected the statement.
+     * rejected the statement, unless the error ended the connection.
      */
     private static boolean mayHaveTakenEffect(ServerException e) {
+        if (e.isChangeUnconfirmed()) {
+            return true;
+        }
         return switch (e.failure().kind()) {
             case TIMEOUT, REFUSED -> true;
             case SERVER_ERROR -> e.errorNumber() == 0;

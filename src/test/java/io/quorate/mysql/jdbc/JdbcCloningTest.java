@@ -38,7 +38,7 @@ class JdbcCloningTest {
         }
     };
     private final JdbcCloning cloning =
-            new JdbcCloning(calls, calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))));
+            new JdbcCloning(calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))));
 
     private List<String> sentStatements() {
         return session.sentBatches.stream().flatMap(List::stream).toList();

@@ -127,6 +127,16 @@ class HistoryResetTest {
     }
 
     @Test
+    void readsTheServerInsteadOfSettingGtidPurgedTwice() throws ServerException {
+        server.losesReplies = true;
+
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
+                .isEmpty();
+
+        assertThat(server.setPurgedCount).isOne();
+    }
+
+    @Test
     void doesNotRestoreIfGtidExecutedIsNotEmpty() throws ServerException {
         assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
@@ -144,6 +154,8 @@ class HistoryResetTest {
 
         private GtidSet executed;
         private int setPurgedFailuresLeft;
+        private int setPurgedCount;
+        private boolean losesReplies;
 
         FakeHistory(GtidSet executed) {
             this.executed = executed;
@@ -200,6 +212,13 @@ class HistoryResetTest {
                 throw new ServerException(probeFailure, 3546, new IllegalStateException("scripted"));
             }
             executed = set;
+            setPurgedCount++;
+            if (losesReplies) {
+                throw new ServerException(
+                        new ProbeFailure(ProbeFailure.Kind.REFUSED, "reset", false),
+                        0,
+                        new IllegalStateException("scripted"));
+            }
         }
     }
 }
