@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -147,6 +149,68 @@ class FailedRoleChangeIT {
             cluster.awaitProbeRounds(2);
             cluster.operator().read("set-writeable" + path(primary));
             assertWholeCluster(fixture, primary);
+        }
+    }
+
+    @Test
+    void aCandidateThatRestartsGetsSemiSyncBeforeItBecomesWritable() {
+        restartCandidate(ServerDistribution.MARIADB_11_4);
+    }
+
+    @Test
+    @Tag("long")
+    void aMySqlCandidateThatRestartsTakesNoWriteWithoutSemiSync() {
+        restartCandidate(ServerDistribution.MYSQL_8_4);
+    }
+
+    /** If the restart takes more than two seconds, the failover promotes another replica. */
+    private static void restartCandidate(ServerDistribution version) {
+        try (DurabilityFixture fixture = start(
+                version,
+                builder -> builder.with(DurabilityFixture.OPTIONS)
+                        .primary(spec -> spec.with("read-only=OFF"))
+                        .replicas(3),
+                Map.of())) {
+            FailoverFixture cluster = fixture.cluster;
+            SandboxServer candidate = cluster.server("replica1");
+            cluster.operator().setPromotionRule(candidate.key(), "prefer");
+            fixture.allowLoadingPlugins();
+            fixture.awaitAsserted(
+                    "commits are acknowledged",
+                    () -> assertThat(fixture.record(cluster.primary()).count()).isOne());
+            fixture.awaitReadyForFailover();
+            fixture.awaitMoreRows();
+            CompletableFuture<Boolean> restart = new CompletableFuture<>();
+            candidate
+                    .link()
+                    .orElseThrow()
+                    .resetAt(
+                            "SET GLOBAL read_only = 0",
+                            /* isDelivered= */ false,
+                            () -> {
+                                candidate.kill();
+                                candidate.start();
+                                candidate.execute("SET GLOBAL log_output = 'TABLE'", "SET GLOBAL general_log = 1");
+                                restart.complete(true);
+                            });
+
+            cluster.primary().kill();
+
+            RecoveryRecord recovery = cluster.awaitRecovery();
+            assertThat(restart).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(candidate
+                            .queryOne("SELECT CONVERT(argument USING ascii) FROM mysql.general_log"
+                                    + " WHERE argument LIKE 'SET GLOBAL %read_only = 0%' OR argument LIKE 'SET GLOBAL rpl_semi_sync_master_enabled = 1'"
+                                    + " OR argument LIKE 'SET GLOBAL rpl_semi_sync_source_enabled = 1' LIMIT 1")
+                            .orElse(""))
+                    .as(fixture::describe)
+                    .doesNotContain("read_only");
+            List<SandboxServer> successors =
+                    recovery.successor().map(cluster::server).stream().toList();
+            assertThat(successors).as(fixture::describe).hasSize(1).allMatch(LosslessSemiSync::isSourceEnabled);
+            assertThat(cluster.writableServers()).isEqualTo(successors);
+            fixture.writers.close();
+            fixture.writers.assertAcknowledgedRowsAreOn(successors.get(0));
         }
     }
 

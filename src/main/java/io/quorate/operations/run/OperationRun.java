@@ -127,9 +127,11 @@ final class OperationRun {
             if (resumptionRefusal.isPresent()) {
                 return refused(resumptionRefusal.get());
             }
-            Topology probedTopology = probe(knownTopology, scope);
-            OperationReport report =
-                    plan(probedTopology, scope).fold(ready -> checkAndRun(ready, probedTopology, scope), this::refused);
+            PurgedGtids purgedGtids = probe(knownTopology, scope);
+            Topology probedTopology = purgedGtids.topology();
+            OperationReport report = plan(probedTopology, scope)
+                    .<PlanningResult>fold(purgedGtids::check, refusal -> refusal)
+                    .fold(ready -> checkAndRun(ready, probedTopology, scope), this::refused);
             copyTracker.recordOutcome(report);
             return report;
         } catch (RuntimeException e) {
@@ -205,11 +207,11 @@ final class OperationRun {
                         services.log().state(), scope.serversToChange().first(), tasks.instant());
     }
 
-    private Topology probe(Topology knownTopology, OperationScope scope) {
+    private PurgedGtids probe(Topology knownTopology, OperationScope scope) {
         Topology probedTopology = new TopologyProbe(connections, tasks).refresh(knownTopology, scope.serversToProbe());
         NavigableSet<InstanceKey> sources = new TreeSet<>(scope.serversToProbe());
         sources.removeAll(scope.serversToChange());
-        return PurgedGtids.addTo(probedTopology, sources, connections);
+        return PurgedGtids.read(probedTopology, sources, connections);
     }
 
     private PlanningResult plan(Topology probedTopology, OperationScope scope) {

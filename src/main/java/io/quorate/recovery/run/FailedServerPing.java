@@ -1,6 +1,7 @@
 package io.quorate.recovery.run;
 
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class FailedServerPing implements AutoCloseable {
 
     private final ServerGateway server;
     private final Tasks tasks;
+    private final boolean wasUnreachable;
     private CompletableFuture<Boolean> ping = CompletableFuture.completedFuture(false);
     private volatile long sentNanos;
 
@@ -36,8 +38,12 @@ public final class FailedServerPing implements AutoCloseable {
      */
     private volatile boolean isPingUnsent;
 
-    /** @param server a connection that is used only by this object, and is closed with it */
-    FailedServerPing(ServerGateway server, Tasks tasks) {
+    /**
+     * @param server a connection that is used only by this object, and is closed with it
+     * @param wasUnreachable whether the server gave no answer at the diagnosis, so that even a refused login shows its return
+     */
+    FailedServerPing(ServerGateway server, Tasks tasks, boolean wasUnreachable) {
+        this.wasUnreachable = wasUnreachable;
         this.server = server;
         this.tasks = tasks;
     }
@@ -97,8 +103,10 @@ public final class FailedServerPing implements AutoCloseable {
         try {
             server.ping(PING_TIMEOUT);
             return true;
-        } catch (ServerException stillDown) {
-            return false;
+        } catch (ServerException e) {
+            ProbeFailure.Kind kind = e.failure().kind();
+            return wasUnreachable
+                    && (kind == ProbeFailure.Kind.TOO_MANY_CONNECTIONS || kind == ProbeFailure.Kind.ACCESS_DENIED);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ScopedGateways;
@@ -80,7 +81,13 @@ public final class RecoveryContext implements AutoCloseable {
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
         this.connections = new ServerConnections(gateways);
         this.failedServerPing = new FailedServerPing(
-                services.gateways().forProbing(request.failure().key()), tasks);
+                services.gateways().forProbing(request.failure().key()),
+                tasks,
+                request.topology()
+                        .member(request.failure().key())
+                        .flatMap(member -> member.observation().failure())
+                        .filter(ProbeFailure::isUnreachable)
+                        .isPresent());
         this.executor = new PlanExecutor(connections, tasks, new LoweredTimeouts(services.log(), tasks));
     }
 
@@ -171,6 +178,17 @@ public final class RecoveryContext implements AutoCloseable {
     /** Whether a server that has just been probed is read-only, and has restarted since {@link #firstAttemptAt()}. */
     public boolean isReadOnlyAfterRestart(Instance server) {
         return Restarts.isReadOnlyAfterRestart(server, Duration.between(firstAttemptAt(), tasks.instant()));
+    }
+
+    /** As {@link #isReadOnlyAfterRestart}, for a server that is too busy for a probe or refuses new connections. */
+    public boolean readIsReadOnlyAfterRestart(InstanceKey key, Instant since, Duration timeout)
+            throws ServerException, TimeoutException {
+        return TimedQuery.run(
+                this,
+                key,
+                timeout,
+                server -> server.uptime().compareTo(Duration.between(since, tasks.instant())) < 0
+                        && server.readStatus().isReadOnly());
     }
 
     // Reading servers

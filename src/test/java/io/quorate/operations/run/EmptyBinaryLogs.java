@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 public interface EmptyBinaryLogs extends BinaryLogs {
 
     @Override
-    default List<BinaryLogFile> list() {
+    default List<BinaryLogFile> list() throws ServerException {
         return List.of();
     }
 

@@ -1,6 +1,8 @@
 package io.quorate.operations.run;
 
+import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.sql.ServerException;
+import java.util.List;
 
 /** The binary log of a {@link FakeServer}. It stores no events; each write is only added to the server's call list. */
 record FakeBinaryLog(FakeServer server) implements EmptyBinaryLogs {
@@ -8,5 +10,11 @@ record FakeBinaryLog(FakeServer server) implements EmptyBinaryLogs {
     @Override
     public void writePseudoGtid(String statement) throws ServerException {
         server.beginCall("write " + statement);
+    }
+
+    @Override
+    public List<BinaryLogFile> list() throws ServerException {
+        server.throwIfFailing("listBinaryLogs");
+        return List.of();
     }
 }

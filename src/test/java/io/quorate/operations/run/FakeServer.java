@@ -315,10 +315,14 @@ public final class FakeServer {
             if (!isUp) {
                 throw error(ProbeFailure.Kind.REFUSED, key + " refused or broke the connection");
             }
-            ServerException failure = failuresByCall.get(callNameOf(call));
-            if (failure != null) {
-                throw failure;
-            }
+            throwIfFailing(callNameOf(call));
+        }
+    }
+
+    synchronized void throwIfFailing(String callName) throws ServerException {
+        ServerException failure = failuresByCall.get(callName);
+        if (failure != null) {
+            throw failure;
         }
     }
 

@@ -195,7 +195,9 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public Optional<String> tryConnecting(
-                InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options) {
+                InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+                throws ServerException {
+            server.throwIfFailing("tryConnecting");
             return Optional.empty();
         }
 

@@ -115,6 +115,31 @@ class OperationRunTest {
     }
 
     @Test
+    void refusesAMoveIfTheSourcesPurgedGtidsCannotBeRead() {
+        Topology cluster = Topologies.parse("* mariadb\ndb1 primary gtid=0-1-40\n+ db2 gtid=0-1-40\n+ db3 gtid=0-1-40");
+        FakeServers fakes = FakeServers.of(cluster);
+        fakes.server("db3").failOn("listBinaryLogs", ProbeFailure.Kind.TIMEOUT);
+
+        OperationReport report = new Operations(new OperationServices(
+                        "node1",
+                        log,
+                        fakes,
+                        key -> Optional.of(cluster),
+                        key -> CompletableFuture.completedFuture(null),
+                        () -> OperationPolicy.DEFAULTS,
+                        services.tasks()))
+                .run(OperationRequest.of(relocation, "ann"))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(report)
+                .isInstanceOfSatisfying(
+                        OperationReport.Refused.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(RefusalCode.UNREACHABLE));
+        assertThat(fakes.server("db2").source()).contains(key("db1"));
+    }
+
+    @Test
     void rejoinEndsALostInRecoveryDowntime() {
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));

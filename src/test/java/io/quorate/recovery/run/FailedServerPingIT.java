@@ -27,7 +27,8 @@ class FailedServerPingIT {
         try (StallableLink link = StallableLink.to(server.port());
                 FailedServerPing ping = new FailedServerPing(
                         gateways.forProbing(new InstanceKey("127.0.0.1", link.port())),
-                        new ThreadTasks(call -> new Thread(call).start(), InstantSource.system()))) {
+                        new ThreadTasks(call -> new Thread(call).start(), InstantSource.system()),
+                        /* wasUnreachable= */ true)) {
             link.setRoundTrip(Duration.ofMillis(300));
             Awaitility.await().atMost(Duration.ofSeconds(40)).until(ping::isReachable);
 

@@ -19,7 +19,8 @@ class FailedServerPingTest {
                 (proxy, method, arguments) -> Optional.empty());
         FailedServerPing ping = new FailedServerPing(
                 respondingGateway,
-                new ThreadTasks(CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS), InstantSource.system()));
+                new ThreadTasks(CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS), InstantSource.system()),
+                /* wasUnreachable= */ true);
 
         assertThat(ping.isReachable()).isTrue();
     }

@@ -19,6 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The primary returns, or an operator changes a replica, during a failover. */
 class ReturnedPrimaryTest {
@@ -59,6 +61,18 @@ class ReturnedPrimaryTest {
 
         assertThat(result.successor()).contains(Topologies.key("db2"));
         assertThat(restoredIncident.servers.server("db1").isWritable()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TOO_MANY_CONNECTIONS", "ACCESS_DENIED"})
+    void aPrimaryThatReturnsAndRefusesTheLoginIsNotTakenForDead(ProbeFailure.Kind refusal) {
+        incident.hookPointActions.put(HookPoint.FENCING, () -> {
+            List.of("ping", "probe", "setReadOnly").forEach(call -> oldPrimary.failOn(call, refusal));
+            oldPrimary.makeReachable();
+        });
+
+        assertThat(result(incident.recover()).successor()).isEmpty();
+        assertThat(candidate.isWritable()).isFalse();
     }
 
     @Test

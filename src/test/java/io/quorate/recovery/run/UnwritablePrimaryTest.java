@@ -84,6 +84,15 @@ class UnwritablePrimaryTest {
     }
 
     @Test
+    void thePrimaryStaysReadOnlyIfARestartCannotBeRuledOut() {
+        primary.failOn("probe", ProbeFailure.Kind.TIMEOUT);
+        incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
+
+        assertThat(result(incident.recover()).successor()).isEmpty();
+        assertThat(primary.isWritable()).isFalse();
+    }
+
+    @Test
     void theNextLeaderDisablesOfflineMode() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         primary.beforeCall("setOfflineMode", incident.log::loseLeadership);

@@ -32,6 +32,9 @@ final class Candidate {
     /** Guards the steps that make the candidate writable. */
     StepGuard restartGuard = StepGuard.ALLOW_ALL;
 
+    /** Set if the candidate restarted writable during its promotion, and may have committed without semi-sync. */
+    Optional<String> unprotectedWrites = Optional.empty();
+
     /** Every step of this attempt so far. */
     PlanReport stepsReport = new PlanReport(List.of(), Map.of());
 
@@ -43,6 +46,10 @@ final class Candidate {
     void setExecutedGtids(Optional<GtidSet> executed, RecoveryContext context) {
         executedGtids = executed;
         executed.ifPresent(gtids -> restartGuard = new RestartGuard(context, key(), gtids));
+    }
+
+    boolean isUnreadable() {
+        return restartGuard instanceof RestartGuard guard && guard.isUnreadable();
     }
 
     InstanceKey key() {

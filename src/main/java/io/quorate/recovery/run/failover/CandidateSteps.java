@@ -39,8 +39,10 @@ final class CandidateSteps {
         }
         ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
         recordNotPromoted(failedSteps.describeState());
-        Aborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
-        if (mayBeWritable(failedSteps)) {
+        if (!candidate.isUnreadable()) {
+            Aborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
+        }
+        if (candidate.isUnreadable() || mayBeWritable(failedSteps)) {
             fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");
         }
         state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
@@ -51,7 +53,7 @@ final class CandidateSteps {
         return false;
     }
 
-    private static boolean mayBeWritable(ServerStepsReport failedSteps) {
+    static boolean mayBeWritable(ServerStepsReport failedSteps) {
         return failedSteps
                 .failure()
                 .map(step -> step.step() instanceof Step.SetReadOnly

@@ -8,6 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.run.StatusWriter;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Stops writes on a primary that may still be running during its failover, and re-enables them if no replica is
@@ -34,6 +36,9 @@ import java.util.Optional;
 final class LivePrimary {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Generous, because a timeout leaves the cluster without a writable server. */
+    private static final Duration RESTART_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -205,10 +210,17 @@ final class LivePrimary {
                         + " release-fence and set-writeable on it");
                 return Optional.empty();
             }
-            if (context.probe(failure.failed(), PROBE_TIMEOUT)
-                    .filter(context::isReadOnlyAfterRestart)
-                    .isPresent()) {
-                warn(failure.failed() + " has restarted, and is not made writable; check it, and run set-writeable");
+            try {
+                if (context.readIsReadOnlyAfterRestart(
+                        failure.failed(), context.firstAttemptAt(), RESTART_CHECK_TIMEOUT)) {
+                    warn(failure.failed()
+                            + " has restarted, and is not made writable; check it, and run set-writeable");
+                    return Optional.empty();
+                }
+            } catch (ServerException | TimeoutException e) {
+                warn(failure.failed()
+                        + " may have restarted, and is not made writable; check it, and run set-writeable: "
+                        + e.getMessage());
                 return Optional.empty();
             }
             return context.run(planner.restoreWrites(failure, mayBeOffline)).guardRejection();

@@ -444,6 +444,7 @@ public final class PrimaryFailover implements Procedure {
         PlanReport report;
         try (watch) {
             report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);
+            report = finishAfterUnknownEffect(candidate, report);
         }
         if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
             state.hasPrimaryReturnedLate = true;
@@ -452,6 +453,23 @@ public final class PrimaryFailover implements Procedure {
                             + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
         }
         return candidateSteps.evaluateReport(candidate, report);
+    }
+
+    /**
+     * Returns the report that decides about the candidate. A candidate that either attempt may have left
+     * writable is fenced. An old primary that has returned meanwhile may have taken writes, and rules out a
+     * second attempt.
+     */
+    private PlanReport finishAfterUnknownEffect(Candidate candidate, PlanReport report) {
+        state.progress.addParticipants(report);
+        return new CandidateRecheck(context, state.failure.topology(), candidate)
+                .remainingSteps(report)
+                .filter(steps -> !oldPrimary.isReachable())
+                .map(context::run)
+                .filter(second -> second.ranToCompletion()
+                        || second.guardRejection().isPresent()
+                        || CandidateSteps.mayBeWritable(second.abortingFailure().orElseThrow()))
+                .orElse(report);
     }
 
     // Repoint
@@ -481,7 +499,12 @@ public final class PrimaryFailover implements Procedure {
                     Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
         Optional<String> interruption = repointResult.interruption().or(losses::commit);
-        return new ProcedureResult(repointResult.result().withFailure(losses.descriptions()), interruption);
+        return new ProcedureResult(
+                repointResult
+                        .result()
+                        .withFailure(losses.descriptions())
+                        .withFailure(candidate.unprotectedWrites.stream().toList()),
+                interruption);
     }
 
     // Early exits

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Interrupts a promotion whose candidate has lost transactions since they were checked. That can happen while the failover
- * waits for its lease or for the Raft log. The resumed failover then chooses again.
+ * waits for its lease or for the Raft log. The resumed failover then chooses again. A candidate that cannot be read is
+ * rejected too.
  */
 final class RestartGuard implements StepGuard {
 
@@ -28,6 +29,7 @@ final class RestartGuard implements StepGuard {
     private final InstanceKey candidate;
     private final GtidSet checkedGtids;
     private volatile Deadline trust;
+    private volatile boolean isUnreadable;
 
     RestartGuard(RecoveryContext context, InstanceKey candidate, GtidSet checkedGtids) {
         this.context = context;
@@ -41,13 +43,23 @@ final class RestartGuard implements StepGuard {
         if (!trust.isExpired()) {
             return Optional.empty();
         }
-        Optional<String> loss = readExecutedGtids()
+        Optional<GtidSet> currentGtids = isUnreadable ? Optional.empty() : readExecutedGtids();
+        if (currentGtids.isEmpty()) {
+            isUnreadable = true;
+            return Optional.of("the transactions of " + candidate + " cannot be checked");
+        }
+        Optional<String> loss = currentGtids
                 .filter(executed -> !executed.contains(checkedGtids))
                 .map(executed -> candidate + " has lost transactions since they were checked");
         if (loss.isEmpty()) {
             trust = context.tasks().deadline(TRUSTED_PERIOD);
         }
         return loss;
+    }
+
+    /** Whether a step was rejected because the candidate did not answer. Once true, the value does not change. */
+    boolean isUnreadable() {
+        return isUnreadable;
     }
 
     /** Tries the open connection first. After a restart of the host, only a new connection may get an answer. */

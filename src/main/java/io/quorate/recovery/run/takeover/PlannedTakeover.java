@@ -312,18 +312,35 @@ final class PlannedTakeover implements Procedure {
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
         if (failedSteps.isPresent()) {
-            boolean isWritable = new TargetChecks(context, plan)
-                    .probeTargetWritability()
+            ReplicationStatus target = new TargetChecks(context, plan)
+                    .readTarget()
                     .orElseThrow(() -> new Aborted(
                             Aborted.Kind.TARGET_MAY_BE_WRITABLE,
                             failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
                                     + " is writable, so " + plan.primary()
                                     + " stays read-only"));
-            if (isWritable) {
+            if (!target.isReadOnly()) {
+                restoreSemiSyncAfterRestart(target);
                 return;
             }
         }
         abortIfFailed(report);
+    }
+
+    /** The target may be writable only because it has restarted, which has discarded the settings of the earlier steps. */
+    private void restoreSemiSyncAfterRestart(ReplicationStatus target) {
+        List<Step> steps = plan.makeTargetWritable().steps().stream()
+                .filter(step -> !(step instanceof Step.SetReadOnly))
+                .toList();
+        if (!target.isSemiSyncSource()
+                && steps.contains(new Step.SetSemiSync(plan.target(), Step.SetSemiSync.Side.SOURCE, true))) {
+            runner.recordError(
+                    plan.target()
+                            + " restarted writable, and may have acknowledged commits without semi-sync. Put read_only = ON in its option file");
+            runner.runAndReport(Plan.of(Stage.of(
+                    "Set up semi-sync on " + plan.target() + " again",
+                    new ServerSteps(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, steps))));
+        }
     }
 
     /**

@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
@@ -115,7 +114,12 @@ final class TakeoverPreflight {
         if (lackOfSpace.isPresent()) {
             return refused(lackOfSpace.get(), currentTopology);
         }
-        TakeoverResult result = planner.plan(pair, request, inspect(pair, currentTopology));
+        TakeoverResult result;
+        try {
+            result = planner.plan(pair, request, inspect(pair, currentTopology));
+        } catch (ServerException e) {
+            return refused(uncheckable(e), currentTopology);
+        }
         List<Refusal> proxyObstacles = findProxyObstacles(pair);
         if (!proxyObstacles.isEmpty()) {
             List<Refusal> refusals =
@@ -200,15 +204,21 @@ final class TakeoverPreflight {
         return new Findings(new TakeoverResult.Obstacles(List.of(refusal)), topology);
     }
 
-    private TakeoverProbe inspect(TakeoverPair pair, Topology currentTopology) {
+    static Refusal uncheckable(ServerException error) {
+        return new Refusal(
+                error.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,
+                "the takeover cannot be checked: " + error.getMessage(),
+                "check that server and the privileges of the topology account, then retry");
+    }
+
+    private TakeoverProbe inspect(TakeoverPair pair, Topology currentTopology) throws ServerException {
         Tasks tasks = services.tasks();
-        CompletionStage<List<BusyClient>> busyClientsFuture =
-                tasks.fork(() -> busyClients(pair.primary().key()));
+        List<BusyClient> clients = busyClients(pair.primary().key());
         Optional<Boolean> hasReplicationPrivilege = hasReplicationPrivilege(
                 pair.target().key(), pair.targetChannel().user());
-        List<BusyClient> clients = tasks.await(busyClientsFuture);
         return new TakeoverProbe(
-                PurgedGtids.addTo(currentTopology, List.of(pair.target().key()), connections),
+                PurgedGtids.read(currentTopology, List.of(pair.target().key()), connections)
+                        .requireAll(),
                 clients,
                 hasReplicationPrivilege,
                 Claims.recoveryIn(services.log().state(), currentTopology)
@@ -217,13 +227,9 @@ final class TakeoverPreflight {
                 tasks.instant());
     }
 
-    /** The clients that could block setting the primary read-only; empty if the query fails. */
-    private List<BusyClient> busyClients(InstanceKey primary) {
-        try {
-            return connections.to(primary).clients().listBusyClients(LONG_TRANSACTION);
-        } catch (ServerException e) {
-            return List.of();
-        }
+    /** The clients that could block setting the primary read-only. */
+    private List<BusyClient> busyClients(InstanceKey primary) throws ServerException {
+        return connections.to(primary).clients().listBusyClients(LONG_TRANSACTION);
     }
 
     /**
@@ -258,14 +264,10 @@ final class TakeoverPreflight {
                 .toList();
     }
 
-    private Optional<Boolean> hasReplicationPrivilege(InstanceKey target, String user) {
-        try {
-            return user.isEmpty()
-                    ? Optional.empty()
-                    : connections.to(target).clients().hasReplicationPrivilege(user);
-        } catch (ServerException e) {
-            return Optional.empty();
-        }
+    private Optional<Boolean> hasReplicationPrivilege(InstanceKey target, String user) throws ServerException {
+        return user.isEmpty()
+                ? Optional.empty()
+                : connections.to(target).clients().hasReplicationPrivilege(user);
     }
 
     /** Returns why writes must not be stopped now; empty if they may be. */
@@ -289,7 +291,8 @@ final class TakeoverPreflight {
             if (change.isPresent()) {
                 return change;
             }
-            return new CatchUpTrial(context, plan, policy).run().or(() -> blockingClient(plan.primary()));
+            Optional<String> lag = new CatchUpTrial(context, plan, policy).run();
+            return lag.isPresent() ? lag : blockingClient(plan.primary());
         } catch (ServerException | RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -325,7 +328,7 @@ final class TakeoverPreflight {
                 .map(source -> plan.primary() + " now replicates from " + source);
     }
 
-    private Optional<String> blockingClient(InstanceKey primary) {
+    private Optional<String> blockingClient(InstanceKey primary) throws ServerException {
         return busyClients(primary).stream()
                 .filter(this::blocksReadOnly)
                 .findFirst()

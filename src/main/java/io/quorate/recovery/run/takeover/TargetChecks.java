@@ -3,6 +3,7 @@ package io.quorate.recovery.run.takeover;
 import io.quorate.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.MissingTransactions;
@@ -101,10 +102,12 @@ final class TargetChecks {
 
     /**
      * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends
-     * no query if the write outage has been too short for a restart. A primary that does not answer counts as
-     * read-only.
+     * no query if the write outage has been too short for a restart. A primary that is unreachable has last been seen
+     * read-only, and finishing the takeover is the fastest way to replace it.
+     *
+     * @throws ServerException if the primary is running, but refuses the query
      */
-    boolean hasPrimaryBecomeWritable(Deadline outage) {
+    boolean hasPrimaryBecomeWritable(Deadline outage) throws ServerException {
         if (outage.elapsed().compareTo(MIN_RESTART_DURATION) < 0) {
             return false;
         }
@@ -116,6 +119,9 @@ final class TargetChecks {
             } catch (TimeoutException e) {
                 return false;
             } catch (ServerException e) {
+                if (attempt > 0 && !e.failure().isUnreachable()) {
+                    throw e;
+                }
                 context.record(plan.primary() + " did not confirm that it is read-only: " + e.getMessage());
             }
         }
@@ -134,12 +140,12 @@ final class TargetChecks {
         }
     }
 
-    /** Whether the target is writable. Retries on new connections; empty if the target stays unreachable. */
-    Optional<Boolean> probeTargetWritability() {
+    /** Retries on new connections; empty if the target stays unreachable. */
+    Optional<ReplicationStatus> readTarget() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         while (!deadline.isExpired()) {
             try (ServerGateway target = context.services().gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
-                return Optional.of(!target.readStatus().isReadOnly());
+                return Optional.of(target.readStatus());
             } catch (ServerException e) {
                 context.tasks().sleep(PROBE_INTERVAL);
             }

@@ -75,6 +75,9 @@ final class TrialConnection {
                     primary + " cannot connect to " + target + " as a replica: " + reason,
                     "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
+            if (e.errorNumber() == 0 || e.isChangeUnconfirmed()) {
+                return Optional.of(TakeoverPreflight.uncheckable(e));
+            }
             LOG.warn("Could not test the replication connection from {} to {}: {}", primary, target, e.getMessage());
             return Optional.empty();
         }

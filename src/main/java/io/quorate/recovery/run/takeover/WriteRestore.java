@@ -136,8 +136,7 @@ final class WriteRestore {
                     TimedQuery.run(context, primary, PROBE_TIMEOUT, ServerGateway::probe),
                     Duration.between(since, context.tasks().instant()));
         } catch (ServerException | TimeoutException e) {
-            context.record("cannot tell whether " + primary + " has restarted: " + e.getMessage());
-            return false;
+            return context.readIsReadOnlyAfterRestart(primary, since, PROBE_TIMEOUT);
         }
     }
 

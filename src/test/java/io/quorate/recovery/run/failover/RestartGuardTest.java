@@ -12,10 +12,12 @@ import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.recovery.run.Incident;
 import io.quorate.recovery.run.RecoveryContext;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,5 +65,21 @@ class RestartGuardTest {
         }
 
         assertThat(isProbed.get()).isEqualTo(needsProbe);
+    }
+
+    @Test
+    void aCandidateThatCannotBeReadIsNotMadeWritable() {
+        Incident incident = new Incident(
+                EXECUTOR,
+                "db1 primary refused gtid=1-900\n+ db2 io-error gtid=1-900 rule=prefer\n+ db3 io-error gtid=1-900");
+        FakeServer server = incident.servers.server("db2");
+        server.beforeCall("reset", () -> {
+            server.failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
+            server.failOn("probe", ProbeFailure.Kind.TIMEOUT);
+            await().until(incident.services().tasks().deadline(Duration.ofMillis(150))::isExpired);
+        });
+
+        assertThat(Incident.result(incident.recover()).successor()).contains(Topologies.key("db3"));
+        assertThat(server.calls()).doesNotContain("setReadOnly false");
     }
 }

@@ -40,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,50 @@ class TakeoverTest {
                         + WriteOutage.of(takeover, history.steps())
                                 .orElseThrow()
                                 .toMillis() + " ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db1, listBusyClients", "db1, tryConnecting", "db2, hasReplicationPrivilege"})
+    void aCheckThatCannotBeMadeRefusesTheTakeover(String host, String call) {
+        fixture.servers.server(host).failOn(call, ProbeFailure.Kind.TIMEOUT);
+
+        assertThat(fixture.switchTo("db2")).isNotInstanceOf(RecoveryOutcome.Completed.class);
+        assertThat(fixture.servers.server("db1").isWritable()).isTrue();
+    }
+
+    @Test
+    void aRunningPrimaryMustConfirmThatItIsStillReadOnly() {
+        FakeServer primary = fixture.servers.server("db1");
+        primary.beforeCall(
+                "setReadOnly",
+                () -> fixture.servers.server("db2").beforeCall("awaitExecuted", () -> {
+                    primary.failOn("readStatus", ProbeFailure.Kind.TOO_MANY_CONNECTIONS);
+                    Awaitility.await().until(fixture.tasks.deadline(Duration.ofMillis(150))::isExpired);
+                }));
+
+        assertThat(result(fixture.switchTo("db2")).successor()).isEmpty();
+        assertThat(fixture.servers.server("db2").isWritable()).isFalse();
+    }
+
+    @Test
+    void aRollbackWaitsUntilItCanRuleOutARestart() {
+        FakeServer primary = fixture.servers.server("db1");
+        fixture.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
+        List<Boolean> writableAtSecondAttempt = new ArrayList<>();
+        fixture.servers.server("db2").beforeCall("setReadOnly", () -> {
+            primary.failOn("probe", ProbeFailure.Kind.TIMEOUT);
+            primary.beforeCall(
+                    "probe",
+                    () -> primary.beforeCall("ping", () -> {
+                        writableAtSecondAttempt.add(primary.isWritable());
+                        primary.stopFailing("probe");
+                    }));
+        });
+
+        fixture.switchTo("db2");
+
+        assertThat(writableAtSecondAttempt).containsExactly(false);
+        assertThat(primary.isWritable()).isTrue();
     }
 
     @Test

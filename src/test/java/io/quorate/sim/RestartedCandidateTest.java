@@ -1,0 +1,110 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** db2 restarts, or its connection breaks, while Quorate makes it writable. */
+class RestartedCandidateTest {
+
+    private static boolean makesCandidateWritable(Statement statement) {
+        return statement.kind() == Statement.Kind.MAKE_WRITABLE
+                && statement.server().name().equals("db2");
+    }
+
+    private static void start(Simulation sim, boolean isManaged) {
+        sim.addCluster("db1", "db2", "db3");
+        if (isManaged) {
+            RecommendedConfiguration.applyTo(sim);
+        } else {
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db3").enableSemiSyncReplica();
+        }
+        sim.start();
+        sim.setPromotionRule("db2", PromotionRule.PREFER);
+        sim.sleep(Duration.ofSeconds(20));
+        assertSemiSyncCommit(sim, "db1");
+        sim.sleep(Duration.ofSeconds(10));
+    }
+
+    private static void restartCandidate(Simulation sim, boolean isWritable, int lostTransactions) {
+        sim.faults().beforeStatement(RestartedCandidateTest::makesCandidateWritable, () -> {
+            sim.faults().kill("db2");
+            sim.faults().restart("db2", isWritable, lostTransactions);
+        });
+    }
+
+    private static void assertSemiSyncCommit(Simulation sim, String host) {
+        Write write = sim.network().addClient("client-of-" + host).write(sim.server(host));
+        sim.await("a commit", write::isAcknowledged);
+        assertThat(write.wasAcknowledgedByReplicas()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void aFailoverSetsUpSemiSyncAgain(boolean isManaged, boolean restartsWritable) {
+        Simulation.run(sim -> {
+            start(sim, isManaged);
+            restartCandidate(sim, restartsWritable, 0);
+
+            sim.faults().kill("db1");
+
+            RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
+            assertThat(result.successor()).contains(sim.key("db2"));
+            assertThat(result.isSuccessful()).isEqualTo(!restartsWritable);
+            assertSemiSyncCommit(sim, "db2");
+        });
+    }
+
+    @Test
+    void aCandidateThatHasLostTransactionsIsNotPromoted() {
+        Simulation.run(sim -> {
+            start(sim, /* isManaged= */ false);
+            restartCandidate(sim, /* isWritable= */ false, 1);
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            assertThat(sim.server("db2").isWritable()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOSE_REQUEST", "LOSE_REPLY"})
+    void aCandidateThatStillRunsIsKept(StatementOutcome outcome) {
+        Simulation.run(sim -> {
+            start(sim, /* isManaged= */ true);
+            sim.faults().onStatement(RestartedCandidateTest::makesCandidateWritable, outcome);
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            assertSemiSyncCommit(sim, "db2");
+        });
+    }
+
+    @Test
+    void aTakeoverReportsATargetThatRestartedWritable() {
+        Simulation.run(sim -> {
+            start(sim, /* isManaged= */ false);
+            restartCandidate(sim, /* isWritable= */ true, 0);
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isFalse();
+            assertSemiSyncCommit(sim, "db2");
+        });
+    }
+}
