@@ -15,6 +15,7 @@ import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,6 +269,32 @@ class InterruptedRoleChangeTest {
 
             assertCommitsResume(sim, checks);
             assertThat(sim.server("db2").isWritable()).isTrue();
+        });
+    }
+
+    @Test
+    void aResumedPromotionEnablesUnmanagedSemiSyncBeforeWrites() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.servers().forEach(server -> server.enableSemiSyncReplica());
+            sim.server("db1").enableSemiSyncSource(Duration.ofHours(1));
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.sleep(Duration.ofSeconds(12));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_SEMI_SYNC,
+                            () -> sim.faults().crashLeader(Duration.ofSeconds(5)));
+            List<Boolean> semiSyncWhenOpened = new ArrayList<>();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
+                            () -> semiSyncWhenOpened.add(sim.server("db2").isSemiSyncActive()));
+
+            sim.faults().kill("db1");
+            sim.await("the promotion", sim.server("db2")::isWritable);
+
+            assertThat(semiSyncWhenOpened).containsExactly(true);
         });
     }
 }

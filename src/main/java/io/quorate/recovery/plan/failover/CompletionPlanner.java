@@ -101,7 +101,10 @@ public final class CompletionPlanner {
                 successor.key(),
                 Plan.EMPTY,
                 Plan.EMPTY,
-                successor.isReadOnly() ? steps.makeWritable(successor.key()) : Plan.EMPTY,
+                successor.isReadOnly()
+                        ? steps.inheritSemiSync(successor, repointPlan.moves())
+                                .then(steps.makeWritable(successor.key()))
+                        : Plan.EMPTY,
                 planToStartRepointedReplicas(successor.key(), repointedReplicas, roles)
                         .then(steps.repoint(successor, repointPlan.moves())),
                 policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds the steps that promote one replica and repoint the others to it. */
 final class PromotionSteps {
@@ -70,8 +71,7 @@ final class PromotionSteps {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
             steps.add(repointToFailedPrimary(coPrimary, catchUp));
         }
-        configureSemiSyncStep(coPrimary, moves).ifPresent(steps::add);
-        enableSemiSyncSourceStep(coPrimary, moves).ifPresent(steps::add);
+        steps.addAll(inheritedSemiSyncSteps(coPrimary.instance(), moves));
         if (!coPrimary.wasStoppedByOperator()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         }
@@ -98,20 +98,34 @@ final class PromotionSteps {
                         coPrimary.gtidPositioning().orElseThrow()));
     }
 
-    private Optional<Step> configureSemiSyncStep(Candidate successor, List<Move> moves) {
+    /** A resumed failover repeats these steps, because the interrupted one may have ended before them. */
+    Plan inheritSemiSync(Instance successor, List<Move> moves) {
+        List<Step> steps = roles.isEmpty() ? inheritedSemiSyncSteps(successor, moves) : List.of();
+        return steps.isEmpty()
+                ? Plan.EMPTY
+                : Plan.of(requiredStage("Set up semi-sync on " + successor.key(), successor.key(), steps));
+    }
+
+    private List<Step> inheritedSemiSyncSteps(Instance successor, List<Move> moves) {
+        return Stream.concat(
+                        configureSemiSyncStep(successor, moves).stream(),
+                        enableSemiSyncSourceStep(successor, moves).stream())
+                .toList();
+    }
+
+    private Optional<Step> configureSemiSyncStep(Instance successor, List<Move> moves) {
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                 .filter(oldPrimary -> policy.promotion().appliesMySqlPromotion())
                 .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
-                        oldPrimary.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
+                        oldPrimary.semiSync(), successor.semiSync(), semiSyncReplicaCount(moves)))
                 .map(settings -> new SettingStep.ConfigureSemiSync(successor.key(), settings));
     }
 
-    private Optional<Step> enableSemiSyncSourceStep(Candidate successor, List<Move> moves) {
-        boolean shouldEnable =
-                successor.instance().semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
+    private Optional<Step> enableSemiSyncSourceStep(Instance successor, List<Move> moves) {
+        boolean shouldEnable = successor.semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
         return shouldEnable
                         && policy.promotion().appliesMySqlPromotion()
-                        && successor.instance().semiSync().isAvailable()
+                        && successor.semiSync().isAvailable()
                 ? Optional.of(new Step.SetSemiSync(successor.key(), Step.SetSemiSync.Side.SOURCE, true))
                 : Optional.empty();
     }
@@ -121,8 +135,8 @@ final class PromotionSteps {
      * setting may be off on the successor because that server was itself fenced in an earlier failover. The setting
      * stays off if too few of the repointed replicas use semi-sync, because the first write would then hang.
      */
-    private boolean inheritsSemiSyncSource(Candidate successor, List<Move> moves) {
-        SemiSync successorSemiSync = successor.instance().semiSync();
+    private boolean inheritsSemiSyncSource(Instance successor, List<Move> moves) {
+        SemiSync successorSemiSync = successor.semiSync();
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                         .filter(oldPrimary -> oldPrimary.semiSync().sourceEnabled())
                         .isPresent()
@@ -165,8 +179,7 @@ final class PromotionSteps {
         if (policy.promotion().appliesMySqlPromotion()) {
             steps.add(new Step.ResetReplication(key, channel));
             if (roles.isEmpty()) {
-                configureSemiSyncStep(successor, moves).ifPresent(steps::add);
-                enableSemiSyncSourceStep(successor, moves).ifPresent(steps::add);
+                steps.addAll(inheritedSemiSyncSteps(successor.instance(), moves));
             }
         } else if (policy.promotion().detachesIfNotApplied()) {
             steps.add(new Step.DetachSource(key, channel, failedPrimary));
