@@ -1,8 +1,10 @@
 package io.quorate.analysis;
 
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitStall;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.WriteCheckResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,11 +34,11 @@ final class ActionabilityRules {
     private static final Duration REEVALUATION_DELAY = Duration.ofMillis(200);
     private static final int MIN_FAILED_ATTEMPTS = 2;
 
-    /** How long commits must have stalled before hooks run, or a primary with a full disk is replaced. */
+    /** How long a disk must be full, and the binary log must stand still, before the primary is replaced. */
     private static final Duration FULL_DISK_WAIT = Duration.ofSeconds(5);
 
-    /** Longer, because a stalled disk looks the same as the commit of a very large transaction. */
-    private static final Duration STALLED_DISK_WAIT = Duration.ofSeconds(15);
+    /** With a long interval between write probes, space may have been freed since the last one. */
+    private static final Duration MAX_PROOF_AGE = Duration.ofSeconds(15);
 
     private ActionabilityRules() {}
 
@@ -198,57 +200,41 @@ final class ActionabilityRules {
 
     // ---- reachable servers
 
-    /** The primary is alive, so no replica can confirm the failure. Its threads and the write probes are the evidence. */
+    /** The primary is alive, so no replica can confirm the failure. Only the write probe can prove it. */
     private static Actionability forPrimaryThatCannotWrite(Facts facts) {
-        Optional<Actionability> byThreads = facts.commitStall().map(stall -> forStalledCommits(stall, facts));
-        return byThreads
-                .filter(result -> result.kind() == Actionability.Kind.ACTIONABLE || !facts.hasFailedWriteProbes())
-                .orElseGet(() -> forFailedWriteProbes(facts.writeFailures().orElseThrow(), facts));
-    }
-
-    private static Actionability forStalledCommits(CommitStall stall, Facts facts) {
-        Duration duration = facts.commitWaitDuration();
-        String message = "The primary's writes have waited or failed for " + Confirmation.formatSeconds(duration);
-        boolean mayReplace = facts.settings().replacesPrimaryThatCannotWrite() && stall.isStorageFault();
-        Duration required = mayReplace
-                ? max(
-                        stall == CommitStall.DISK_FULL ? FULL_DISK_WAIT : STALLED_DISK_WAIT,
-                        confirmation(facts).window())
-                : FULL_DISK_WAIT;
-        if (duration.compareTo(required) < 0) {
-            return Actionability.notYet(
-                    message + (mayReplace ? "; it is replaced after " + Confirmation.formatSeconds(required) : ""),
-                    nextEvaluationTime(facts));
-        }
-        if (mayReplace) {
-            return Actionability.actionable(RecoveryKind.PRIMARY, message);
-        }
-        return Actionability.detectionOnly(
-                switch (stall) {
-                    case LOCK -> "A session holds a lock, which does not justify a failover";
-                    case INSERTS_FAIL -> "The cause of the errors is unknown, so they do not justify a failover";
-                    default -> "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off";
-                });
-    }
-
-    private static Actionability forFailedWriteProbes(WriteFailures failures, Facts facts) {
         if (!facts.settings().replacesPrimaryThatCannotWrite()) {
             return Actionability.detectionOnly(
                     "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
         }
-        if (!failures.isServerFault()) {
-            return Actionability.detectionOnly("A session may hold a lock, which does not justify a failover");
-        }
-        int attempts = requiredAttempts(facts);
-        Duration window = confirmation(facts).window();
-        Duration duration = Duration.between(failures.since(), facts.now());
-        String message = "The primary has committed none of " + failures.attempts() + " writes in "
+        return facts.writeFailures()
+                .filter(failures -> failures.proofs() > 0
+                        && failures.latest().startedAt().plus(MAX_PROOF_AGE).isAfter(facts.now()))
+                .map(failures -> forProvenStorageFault(failures, facts))
+                .orElseGet(() -> Actionability.detectionOnly(
+                        facts.commitStall().equals(Optional.of(CommitStall.LOCK))
+                                ? "A session holds a lock, which does not justify a failover"
+                                : "No write probe has proved a full disk. A session may hold a lock, and a stalled"
+                                        + " disk cannot be told from a slow commit"));
+    }
+
+    private static Actionability forProvenStorageFault(WriteFailures failures, Facts facts) {
+        int attempts = Math.max(MIN_FAILED_ATTEMPTS, requiredAttempts(facts));
+        Duration window = max(FULL_DISK_WAIT, confirmation(facts).window());
+        Duration duration = Duration.between(failures.provenSince(), facts.now());
+        String message = "The primary has committed none of " + failures.proofs() + " writes in "
                 + Confirmation.formatSeconds(duration);
-        return failures.attempts() < attempts || duration.compareTo(window) < 0
-                ? Actionability.notYet(
-                        message + "; a failover requires " + attempts + " failed writes over "
-                                + Confirmation.formatSeconds(window),
-                        later(failures.since().plus(window), nextEvaluationTime(facts)))
+        if (failures.proofs() < attempts || duration.compareTo(window) < 0) {
+            return Actionability.notYet(
+                    message + "; a failover requires " + attempts + " failed writes over "
+                            + Confirmation.formatSeconds(window),
+                    later(failures.provenSince().plus(window), nextEvaluationTime(facts)));
+        }
+        // A large commit blocks the query for the position while the log grows on another volume.
+        boolean mayGrowUnseen = facts.binlogCoordinates().equals(BinlogCoordinates.NONE)
+                && failures.latest().result() != WriteCheckResult.Result.BINARY_LOG_FULL;
+        return mayGrowUnseen || failures.standstillDuration(facts.member()).compareTo(FULL_DISK_WAIT) < 0
+                ? Actionability.detectionOnly("The disk is full, but a primary is not replaced until its binary log"
+                        + " has stood still for " + Confirmation.formatSeconds(FULL_DISK_WAIT))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
 

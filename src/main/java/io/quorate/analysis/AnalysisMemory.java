@@ -110,7 +110,7 @@ public final class AnalysisMemory {
 
     /** Adds the result of a write probe. Returns this instance if nothing changes. */
     public AnalysisMemory updatedWith(WriteCheckResult writeCheck) {
-        boolean isFailure = writeCheck.isFailure();
+        boolean isFailure = writeCheck.isFailure() || writeCheck.result() == WriteCheckResult.Result.UNAVAILABLE;
         if (!isFailure && !writeFailuresByServer.containsKey(writeCheck.key())) {
             return this;
         }
@@ -121,8 +121,16 @@ public final class AnalysisMemory {
         } else {
             next.remove(writeCheck.key());
         }
-        return new AnalysisMemory(
-                startedAt, ioThreadHistories, blockedCommits, Map.copyOf(next), stalls, clientRefusals, sourceHistory);
+        return next.equals(writeFailuresByServer)
+                ? this
+                : new AnalysisMemory(
+                        startedAt,
+                        ioThreadHistories,
+                        blockedCommits,
+                        Map.copyOf(next),
+                        stalls,
+                        clientRefusals,
+                        sourceHistory);
     }
 
     /** Records the start or the end of a forced reconnect. */
@@ -138,14 +146,13 @@ public final class AnalysisMemory {
     }
 
     private Map<InstanceKey, WriteFailures> writeFailuresIn(Topology topology) {
-        if (writeFailuresByServer.isEmpty()
-                || writeFailuresByServer.keySet().stream()
-                        .allMatch(key -> topology.member(key).isPresent())) {
+        if (writeFailuresByServer.isEmpty()) {
             return writeFailuresByServer;
         }
-        Map<InstanceKey, WriteFailures> remaining = new HashMap<>(writeFailuresByServer);
-        remaining.keySet().removeIf(key -> topology.member(key).isEmpty());
-        return Map.copyOf(remaining);
+        Map<InstanceKey, WriteFailures> next = new HashMap<>();
+        writeFailuresByServer.forEach((key, failures) ->
+                topology.member(key).ifPresent(member -> next.put(key, failures.updatedWith(member))));
+        return next.equals(writeFailuresByServer) ? writeFailuresByServer : Map.copyOf(next);
     }
 
     private static Map<InstanceKey, IoThreadHistory> withoutFormerReplicas(

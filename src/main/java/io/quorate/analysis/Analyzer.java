@@ -53,12 +53,17 @@ public final class Analyzer {
         for (Member member : topology.members()) {
             if (member.annotations().isInOperatorMaintenanceAt(now)) {
                 if (memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO)) {
-                    diagnoses.add(factsOnly(Facts.of(member, topology, settings, memory, now)));
+                    diagnoses.add(factsOnly(
+                            Facts.of(member, topology, settings, memory, now), "The server is in maintenance"));
                 }
             } else if (wasProbed(member.observation())) {
                 Facts facts = Facts.of(member, topology, settings, memory, now);
                 if (!settings.skipsHealthyLeafServers() || needsDiagnosis(facts)) {
-                    diagnose(facts).filter(Analyzer::hasFindings).ifPresent(diagnoses::add);
+                    diagnose(facts)
+                            .filter(Analyzer::hasFindings)
+                            .or(() -> facts.writeProbeObstacle()
+                                    .map(error -> factsOnly(facts, "The write probe cannot run")))
+                            .ifPresent(diagnoses::add);
                 }
             }
         }
@@ -163,18 +168,18 @@ public final class Analyzer {
         return noProblem(Set.of(), facts, "Nothing is wrong");
     }
 
-    /** Tells the findings how long the commits of a server in maintenance have waited. No API lists an ignored entry. */
-    private static Diagnosis factsOnly(Facts facts) {
+    /** Gives the findings the facts of a server that has no diagnosis. No API lists an ignored entry. */
+    private static Diagnosis factsOnly(Facts facts, String reason) {
         return new Diagnosis(
                 NO_PROBLEM,
                 Set.of(),
                 facts,
-                "The server is in maintenance",
+                reason,
                 List.of(),
                 facts.member().isDowntimedAt(facts.now()),
                 /* areReplicasDowntimed= */ false,
                 /* isIgnored= */ true,
-                Actionability.none("The server is in maintenance"),
+                Actionability.none(reason),
                 List.of());
     }
 
@@ -196,7 +201,7 @@ public final class Analyzer {
         List<Evidence> evidence = new ArrayList<>();
         evidence.add(probeEvidence(facts));
         facts.stallEvidence().ifPresent(evidence::add);
-        facts.writeFailures().map(failures -> failures.evidence(facts.key())).ifPresent(evidence::add);
+        facts.writeFailures().map(WriteFailures::evidence).ifPresent(evidence::add);
         facts.replicaReports().forEach(replicaReport -> evidence.add(replicaReport.evidence(facts.key())));
         return evidence;
     }

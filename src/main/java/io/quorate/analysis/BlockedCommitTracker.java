@@ -68,12 +68,14 @@ public final class BlockedCommitTracker {
     private static boolean isStillWaiting(Instance server, Instance earlier) {
         return server.hasNoCommitSince(earlier)
                 || (waitsWithoutReplicas(server) && waitsWithoutReplicas(earlier))
-                || (hasFullTables(server) && hasFullTables(earlier));
+                || (affectsOnlySomeWrites(server) && stallOf(server).equals(stallOf(earlier)));
     }
 
     /** The update of a heartbeat row still commits then, and is no sign of health. */
-    private static boolean hasFullTables(Instance server) {
-        return stallOf(server).equals(Optional.of(CommitStall.TABLES_FULL));
+    private static boolean affectsOnlySomeWrites(Instance server) {
+        return stallOf(server)
+                .filter(stall -> stall == CommitStall.TABLES_FULL || stall == CommitStall.LOCK)
+                .isPresent();
     }
 
     private static boolean waitsWithoutReplicas(Instance server) {
@@ -93,10 +95,11 @@ public final class BlockedCommitTracker {
         return stallOf(server).filter(CommitStall::isStorageFault).isPresent();
     }
 
-    /** Without a binary log, probes cannot tell whether commits complete. */
+    /** Without a binary log, probes cannot tell whether commits complete. An insert that fails does not wait. */
     static Optional<CommitStall> stallOf(Instance server) {
         return server.impairments()
                 .commitStall()
+                .filter(stall -> stall != CommitStall.INSERTS_FAIL)
                 .filter(stall -> server.binaryLog().isEnabled() && !server.isReadOnly() && !waitsForSemiSync(server));
     }
 

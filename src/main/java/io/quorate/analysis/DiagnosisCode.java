@@ -119,9 +119,9 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "reachable and writable, but cannot commit: its disk is full or stalled, inserts keep failing, or a session holds"
+            "reachable and writable, but cannot commit: its disk is full or stalled, or a session holds"
                     + " a lock. The primary is replaced only if"
-                    + " `ReplacePrimaryThatCannotWrite` is enabled"),
+                    + " `ReplacePrimaryThatCannotWrite` is enabled and the write probe proves a full disk"),
 
     PRIMARY_ROLE_NOT_RESTORED(
             "MasterRoleNotRestored",

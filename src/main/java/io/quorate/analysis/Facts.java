@@ -5,6 +5,7 @@ import io.quorate.model.CommitStall;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LockWait;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
@@ -17,6 +18,7 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
@@ -34,7 +36,9 @@ import java.util.Optional;
 public final class Facts {
 
     private static final int MIN_FAILED_WRITE_PROBES = 2;
-    private static final Duration MIN_COMMIT_STALL = Duration.ofMillis(2500);
+    private static final Duration MIN_FULL_TABLES = Duration.ofMillis(2500);
+    /** A large commit or the lock of a backup delays the other commits for some seconds. */
+    private static final Duration MIN_COMMIT_STALL = LockWait.LONG_WAIT;
 
     private final Member member;
     private final List<Member> replicaMembers;
@@ -326,28 +330,52 @@ public final class Facts {
      * The server's consecutive failed write probes; empty if the latest write probe succeeded, or write probes are off.
      */
     Optional<WriteFailures> writeFailures() {
-        return memory.writeFailures(member.key());
+        return memory.writeFailures(key()).filter(failures -> failures.latest().isFailure());
     }
 
-    /** Whether commits have stalled, or at least two consecutive write probes failed. */
+    /** The error that keeps the write probe from testing this server. */
+    public Optional<String> writeProbeObstacle() {
+        return memory.writeFailures(key())
+                .map(WriteFailures::latest)
+                .filter(check -> check.result() == WriteCheckResult.Result.UNAVAILABLE)
+                .map(WriteCheckResult::message);
+    }
+
+    /** Whether writes have stalled, or write probes keep failing. */
     public boolean isUnableToWrite() {
-        return commitStall().isPresent() || hasFailedWriteProbes();
+        // A write probe that only waits says nothing about a server on which others commit.
+        return commitStall().isPresent()
+                || writeFailures()
+                        .filter(failures -> failures.attempts() >= MIN_FAILED_WRITE_PROBES
+                                && Duration.between(failures.since(), now).compareTo(MIN_COMMIT_STALL) >= 0
+                                && !failures.standstillDuration(member).isZero())
+                        .isPresent();
     }
 
-    boolean hasFailedWriteProbes() {
-        return writeFailures()
-                .filter(f -> f.attempts() >= MIN_FAILED_WRITE_PROBES)
-                .isPresent();
-    }
-
-    /** Why writes do not commit, once it is clear that this is more than one slow commit. */
+    /** Why writes do not commit, once it is clear that this is more than a short wait or the clients' own errors. */
     public Optional<CommitStall> commitStall() {
-        return member.instance()
-                .flatMap(BlockedCommitTracker::stallOf)
-                .filter(stall -> stall == CommitStall.DISK_FULL
-                        || stall == CommitStall.BINARY_LOG
-                        || stall == CommitStall.INSERTS_FAIL
-                        || commitWaitDuration().compareTo(MIN_COMMIT_STALL) >= 0);
+        return writeFailures()
+                .filter(failures -> failures.proofs() >= MIN_FAILED_WRITE_PROBES)
+                .map(failures -> failures.latest().result() == WriteCheckResult.Result.BINARY_LOG_FULL
+                        ? CommitStall.DISK_FULL
+                        : CommitStall.TABLES_FULL)
+                .or(() ->
+                        member.instance().flatMap(BlockedCommitTracker::stallOf).filter(this::isOutage))
+                .or(() -> tableLockWait().filter(LockWait::isLong).map(wait -> CommitStall.LOCK));
+    }
+
+    private boolean isOutage(CommitStall stall) {
+        return switch (stall) {
+            case DISK_FULL -> true;
+            case TABLES_FULL -> commitWaitDuration().compareTo(MIN_FULL_TABLES) >= 0;
+            case BINARY_LOG, STORAGE, LOCK -> commitWaitDuration().compareTo(MIN_COMMIT_STALL) >= 0;
+            case INSERTS_FAIL -> false;
+        };
+    }
+
+    /** Writers that wait for a lock on a table or on the whole server. */
+    Optional<LockWait> tableLockWait() {
+        return impairments().lockWait().filter(wait -> !wait.isRowLock() && !isReadOnly());
     }
 
     /** For how long probes have shown waiting commits, and no completed one. */

@@ -200,6 +200,9 @@ final class Rules {
                         .describe(f -> "The primary is reachable, but does not commit writes"
                                 + f.commitStall()
                                         .map(stall -> ": " + stall.describe())
+                                        .orElse("")
+                                + f.tableLockWait()
+                                        .map(wait -> "; " + wait.describeHolders())
                                         .orElse("")),
                 rule(NO_WRITABLE_PRIMARY)
                         .precedes(PRIMARY_CANNOT_WRITE)

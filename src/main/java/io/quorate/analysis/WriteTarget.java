@@ -1,5 +1,6 @@
 package io.quorate.analysis;
 
+import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -8,18 +9,14 @@ import io.quorate.model.Topology;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Selects the server for a write probe. The write probe is an ordinary transaction, so it must not run on a primary
- * that has been replaced, where it would be an errant transaction.
- */
+/** Selects the server for a write probe. */
 public final class WriteTarget {
 
     private WriteTarget() {}
 
     /**
      * The cluster's primary, if it is reachable and writable, has no source, and has at least one connected replica.
-     * Empty during maintenance, in a replication group (which detects such failures itself), and with statement-based
-     * logging (where the effect of a statement depends on the server).
+     * Empty during maintenance, and in a replication group, which detects such failures itself.
      */
     public static Optional<InstanceKey> of(Topology topology, Instant now) {
         return topology.primary()
@@ -32,11 +29,16 @@ public final class WriteTarget {
                 .filter(primary -> topology.replicasOf(primary).stream().anyMatch(WriteTarget::isConnected));
     }
 
+    /** Whether the server's threads, counters or error log suggest a storage fault. */
+    public static boolean isSuspected(Member primary) {
+        return primary.instance()
+                .flatMap(server -> server.impairments().commitStall())
+                .filter(stall -> stall != CommitStall.LOCK)
+                .isPresent();
+    }
+
     private static boolean supportsWriteProbe(Instance instance) {
-        return !instance.isReadOnly()
-                && instance.group().isEmpty()
-                && !instance.isBinlogServer()
-                && !instance.binaryLog().format().equals("STATEMENT");
+        return !instance.isReadOnly() && instance.group().isEmpty() && !instance.isBinlogServer();
     }
 
     private static boolean isConnected(Member replica) {

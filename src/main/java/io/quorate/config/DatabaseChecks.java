@@ -5,6 +5,7 @@ import io.quorate.mysql.TableName;
 import io.quorate.settings.BackendKeys;
 import io.quorate.settings.DrillKeys;
 import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
 import java.util.List;
 
@@ -39,6 +40,14 @@ final class DatabaseChecks {
                                 + "\"; expected schema.table using only letters, digits, _ and $, such as \""
                                 + table.defaultValue() + "\"");
             }
+        }
+        if (config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE)
+                && config.get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
+            checks.warn(
+                    RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE,
+                    "ReplacePrimaryThatCannotWrite has no effect without the write probe; set WriteProbeSeconds to 2,"
+                            + " and run quorate prepare on each cluster",
+                    TopologyKeys.WRITE_PROBE_SECONDS);
         }
         if (!DrillSchedule.isValid(config.get(DrillKeys.SCHEDULE))) {
             checks.error(

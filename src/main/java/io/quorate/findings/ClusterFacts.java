@@ -55,6 +55,9 @@ record ClusterFacts(
         /** Whether the filters or the cluster's policy select the cluster for automatic failover. */
         boolean isFailoverOn();
 
+        /** Whether automatic failover is on, and includes a primary with a full disk. */
+        boolean replacesPrimaryThatCannotWrite();
+
         /** What happens about the server's current diagnosis; empty if the server has none. */
         Optional<ReadinessForecast> ofFailure(InstanceKey server);
 

@@ -43,6 +43,7 @@ final class ClusterRules {
             findings.addAll(LeftBehindRules.unfinishedPromotion(facts));
             LeftBehindRules.noUnfencedPrimary(facts).ifPresent(findings::add);
             findings.addAll(DurabilityFindings.evaluate(facts));
+            findings.addAll(WriteFindings.evaluate(facts));
             findings.addAll(RepairFindings.evaluate(facts));
         }
         CopyFindings.addTo(findings, facts);

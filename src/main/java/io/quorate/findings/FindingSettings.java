@@ -9,9 +9,14 @@ import java.util.function.Predicate;
  *
  * @param isExcludedFromProblems whether {@code ProblemIgnoreHostnameFilters} matches a server
  * @param topologyUser {@code MySQLTopologyUser}, for the suggested {@code GRANT} statement
+ * @param hasWriteProbe whether {@code WriteProbeSeconds} is set
  */
 public record FindingSettings(
-        Thresholds thresholds, Predicate<InstanceKey> isExcludedFromProblems, String topologyUser) {
+        Thresholds thresholds,
+        Predicate<InstanceKey> isExcludedFromProblems,
+        String topologyUser,
+        boolean hasWriteProbe) {
 
-    public static final FindingSettings DEFAULTS = new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate");
+    public static final FindingSettings DEFAULTS =
+            new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate", /* hasWriteProbe= */ false);
 }

@@ -324,6 +324,11 @@ public final class LiveFindings implements FindingQueries {
         }
 
         @Override
+        public boolean replacesPrimaryThatCannotWrite() {
+            return readiness.replacesPrimaryThatCannotWrite(cluster) && isFailoverOn();
+        }
+
+        @Override
         public Optional<ReadinessForecast> ofFailure(InstanceKey server) {
             return readiness.evaluator(view, cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
         }

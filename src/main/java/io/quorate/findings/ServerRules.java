@@ -180,7 +180,7 @@ final class ServerRules {
                         case INSERTS_FAIL, TABLES_FULL ->
                             "Read the error that the clients get. If a table is full, free disk space, or run force-master-failover.";
                         default ->
-                            "Free disk space, or end the session that blocks the commits. If the disk has failed, stop the server, so that it is replaced.";
+                            "Check the disk. If the binary log file still grows, wait for the large commit. If the disk is full, free space. If the disk has failed, stop the server, so that it is replaced.";
                     });
         }
         return diagnosis

@@ -2,7 +2,8 @@ package io.quorate.model;
 
 /**
  * Why a server without a source does not commit writes, as its own threads and counters show. A wait for semi-sync is
- * part of {@link SemiSync}. The constants are declared from the most specific to the least.
+ * part of {@link SemiSync}. The constants are declared from the most specific to the least. None of them
+ * justifies a failover without a {@link WriteCheckResult}.
  */
 public enum CommitStall {
     DISK_FULL("its commits wait for disk space"),
@@ -11,7 +12,7 @@ public enum CommitStall {
     /** Even the query for the position of the binary log hangs. */
     BINARY_LOG("its binary log is blocked by a stalled disk or a very large transaction"),
     STORAGE("its commits wait for a stalled disk or a very large transaction"),
-    LOCK("its writes wait for a lock, such as that of FLUSH TABLES or of a schema change"),
+    LOCK("its writes wait for a lock, such as that of LOCK TABLES, a backup or a schema change"),
     /** The cause is unknown, and can be the application. */
     INSERTS_FAIL("inserts keep failing with an error, and nothing else is committed");
 
@@ -21,7 +22,7 @@ public enum CommitStall {
         this.description = description;
     }
 
-    /** Whether the cause is the server's storage, which a failover leaves behind. */
+    /** Whether the cause may be the server's storage. */
     public boolean isStorageFault() {
         return this != LOCK && this != INSERTS_FAIL;
     }

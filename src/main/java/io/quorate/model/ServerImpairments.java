@@ -21,6 +21,7 @@ import java.util.TreeMap;
  *     {@link Instance#losesAccountOnStop}
  * @param channelsNeverConnected channels that have not reached their source since the server started
  * @param commitStall present if a commit has waited for at least a second, or if writes keep failing
+ * @param lockWait present if writers wait for a lock, even while other writes commit
  */
 public record ServerImpairments(
         boolean refusesClients,
@@ -30,7 +31,8 @@ public record ServerImpairments(
         @JsonProperty("unanswered") Map<String, String> queryErrors,
         List<String> channelsWithoutAccount,
         List<String> channelsNeverConnected,
-        Optional<CommitStall> commitStall) {
+        Optional<CommitStall> commitStall,
+        Optional<LockWait> lockWait) {
 
     public static final ServerImpairments NONE = new ServerImpairments(false, "");
 
@@ -43,7 +45,16 @@ public record ServerImpairments(
 
     /** Creates a value without missing privileges, failed statements or channel problems. */
     public ServerImpairments(boolean refusesClients, String applierWaitState, Optional<Blockage> heldLock) {
-        this(refusesClients, applierWaitState, heldLock, List.of(), Map.of(), List.of(), List.of(), Optional.empty());
+        this(
+                refusesClients,
+                applierWaitState,
+                heldLock,
+                List.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Creates a value for a server on which no session holds a lock. */
@@ -65,6 +76,7 @@ public record ServerImpairments(
                 errors,
                 channelsWithoutAccount,
                 channelsNeverConnected,
-                commitStall);
+                commitStall,
+                lockWait);
     }
 }

@@ -11,32 +11,29 @@ public record WriteCheckResult(InstanceKey key, Instant startedAt, Result result
 
     public enum Result {
         WRITTEN,
-        /** The write did not commit in time, possibly because a session holds a lock. */
+        /** The write did not commit in time. A lock, a slow commit and a stalled disk all have this effect. */
         FAILED,
-        /**
-         * The server reports that it cannot write, or the write hangs and cannot be aborted. Unlike {@code FAILED},
-         * this cannot be explained by a session that holds a lock.
-         */
+        /** The server has refused to create or extend a table, for lack of working storage. */
         CANNOT_WRITE,
+        /** A write to the binary log has found its volume full, and waits for space. */
+        BINARY_LOG_FULL,
+        /** The table or a privilege is missing, so the server cannot be tested. */
+        UNAVAILABLE,
         /** No write was attempted: the server is read-only, is unreachable or is no longer being checked. */
         NOT_TRIED
     }
 
     /** Whether the write was attempted and did not commit. */
     public boolean isFailure() {
-        return result == Result.FAILED || result == Result.CANNOT_WRITE;
+        return result == Result.FAILED || provesStorageFault();
+    }
+
+    public boolean provesStorageFault() {
+        return result == Result.CANNOT_WRITE || result == Result.BINARY_LOG_FULL;
     }
 
     public static WriteCheckResult written(InstanceKey key, Instant startedAt) {
         return new WriteCheckResult(key, startedAt, Result.WRITTEN, "");
-    }
-
-    public static WriteCheckResult failed(InstanceKey key, Instant startedAt, String reason) {
-        return new WriteCheckResult(key, startedAt, Result.FAILED, reason);
-    }
-
-    public static WriteCheckResult cannotWrite(InstanceKey key, Instant startedAt, String reason) {
-        return new WriteCheckResult(key, startedAt, Result.CANNOT_WRITE, reason);
     }
 
     public static WriteCheckResult notTried(InstanceKey key, Instant startedAt, String reason) {

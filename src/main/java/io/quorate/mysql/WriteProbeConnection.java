@@ -12,11 +12,12 @@ import java.time.Instant;
 public interface WriteProbeConnection extends AutoCloseable {
 
     /**
-     * Writes and commits one row, unless the server is read-only. Returns within the connection's timeout.
+     * Commits an unlogged transaction, unless the server is read-only. Returns within the connection's timeout.
      *
      * @param startedAt the current time, which is recorded in the result
+     * @param isSuspected whether the last probe suggests a storage fault, which calls for the costlier tests
      */
-    WriteCheckResult attempt(Instant startedAt);
+    WriteCheckResult attempt(Instant startedAt, boolean isSuspected);
 
     /** Closes the connection and cancels a running attempt. */
     @Override

@@ -1,9 +1,17 @@
 package io.quorate.mysql;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** The one-row table of the write probe, and its statements. */
+/** The table of the write probe, and its statements. The probe logs nothing and leaves nothing behind. */
 public record WriteProbeTable(TableName name) {
+
+    private static final String MARKER = "/* quorate write probe */";
+    private static final int DIGITS = 14;
+    private static final int GROWTH_ROWS = DIGITS * DIGITS * DIGITS;
+    private static final String GROWTH_TABLE = "quorate_growth_probe";
 
     /** Parses {@code schema.table}. Empty unless both parts consist of letters, digits, {@code _} and {@code $}. */
     public static Optional<WriteProbeTable> parse(String text) {
@@ -11,18 +19,46 @@ public record WriteProbeTable(TableName name) {
     }
 
     /**
-     * The statement that writes the row. It writes nothing on a read-only server, even if the account is exempt from
-     * {@code read_only}. The check has no race, because the variable cannot be set while the statement runs. The check
-     * accepts {@code OFF} as well as 0, because newer MariaDB versions report the value as {@code OFF}.
+     * A batch that adds and deletes a row in one transaction. Unlike {@code INSERT}, {@code REPLACE ... SELECT} raises
+     * none of the counters from which Quorate estimates failed inserts.
      */
-    public String writeSql() {
-        return "INSERT INTO " + this + " (id, written_at) SELECT 1, NOW(6) FROM DUAL"
-                + " WHERE CONCAT(@@global.read_only) IN ('0', 'OFF') ON DUPLICATE KEY UPDATE written_at = NOW(6)";
+    public List<String> commitSql(long lockWaitSeconds) {
+        return List.of(
+                unloggedSessionSql(lockWaitSeconds),
+                "BEGIN",
+                "REPLACE " + MARKER + " INTO " + this + " (id, written_at) SELECT 0, NOW(6)",
+                "DELETE " + MARKER + " FROM " + this + " WHERE id = 0",
+                "COMMIT " + MARKER + " AND NO CHAIN");
+    }
+
+    /**
+     * A batch that fills a new table with 4 MB, which is the step by which InnoDB extends a large table.
+     * The key of the last row overflows, so the server removes the table even if the client is gone: error 1690 means
+     * success. Each row fits in a page, because MariaDB exits if it finds no space for a BLOB's own pages. Without
+     * {@code REPLACE}, MariaDB would collect the rows in {@code tmpdir}, and so test the wrong volume.
+     */
+    public List<String> growthSql() {
+        String digits = IntStream.range(0, DIGITS)
+                .mapToObj(digit -> "SELECT " + digit + " AS n")
+                .collect(Collectors.joining(" UNION ALL ", "(", ")"));
+        return List.of(
+                // Clients can exhaust the memory and the disk that MySQL's TempTable engine shares between sessions.
+                unloggedSessionSql(1) + " /*!80002 , internal_tmp_mem_storage_engine = MEMORY */",
+                "SET @id = " + (Long.MAX_VALUE - GROWTH_ROWS + 1),
+                "CREATE " + MARKER + " TABLE " + new TableName(name.schema(), GROWTH_TABLE)
+                        + " (id BIGINT PRIMARY KEY, filler VARBINARY(1500)) ENGINE = InnoDB"
+                        + " REPLACE SELECT (@id := @id + 1) AS id, REPEAT('x', 1500) AS filler"
+                        + " FROM " + digits + " a, " + digits + " b, " + digits + " c");
+    }
+
+    /** Starts each batch, so that no write can reach the server without it. */
+    private static String unloggedSessionSql(long lockWaitSeconds) {
+        return "SET SESSION sql_log_bin = 0, lock_wait_timeout = " + lockWaitSeconds;
     }
 
     /** Whether a statement in the process list is a write probe, from any node. */
-    public boolean isWrite(String statement) {
-        return statement.startsWith("INSERT INTO " + this);
+    public static boolean isProbe(String statement) {
+        return statement.contains(MARKER);
     }
 
     public String createSchemaSql() {

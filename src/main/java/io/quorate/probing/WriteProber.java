@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,15 +55,17 @@ public final class WriteProber {
     /**
      * Starts one write on each target, and closes the connections to all other servers. Does not block. Must not be
      * called concurrently.
+     *
+     * @param isSuspected whether a target's last probe suggests a storage fault
      */
-    public void probeAll(Set<InstanceKey> targets) {
+    public void probeAll(Set<InstanceKey> targets, Predicate<InstanceKey> isSuspected) {
         writers.forEach((key, writer) -> {
             if (!targets.contains(key)) {
                 writers.remove(key);
                 writer.stop();
             }
         });
-        targets.forEach(key -> writers.computeIfAbsent(key, Writer::new).startWrite());
+        targets.forEach(key -> writers.computeIfAbsent(key, Writer::new).startWrite(isSuspected.test(key)));
     }
 
     private final class Writer {
@@ -78,11 +81,11 @@ public final class WriteProber {
             this.connection = connectionFactory.apply(key);
         }
 
-        void startWrite() {
+        void startWrite(boolean isSuspected) {
             if (isBusy.compareAndSet(false, true)) {
                 blockingExecutor.execute(() -> {
                     try {
-                        report(connection.attempt(clock.instant()));
+                        report(connection.attempt(clock.instant(), isSuspected));
                     } finally {
                         isBusy.set(false);
                     }
@@ -107,7 +110,7 @@ public final class WriteProber {
             Instant previousWarningAt = lastWarningAt;
             boolean isWarningDue = previousWarningAt == null
                     || !checkResult.startedAt().isBefore(previousWarningAt.plus(WARNING_INTERVAL));
-            if (checkResult.result() == WriteCheckResult.Result.NOT_TRIED && isWarningDue) {
+            if (checkResult.result() != WriteCheckResult.Result.WRITTEN && !checkResult.isFailure() && isWarningDue) {
                 lastWarningAt = checkResult.startedAt();
                 LOG.warn("the write probe was inconclusive [instance={}] {}", key, checkResult.message());
             }

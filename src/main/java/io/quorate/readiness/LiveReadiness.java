@@ -150,6 +150,11 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     @Override
+    public boolean replacesPrimaryThatCannotWrite(ClusterView cluster) {
+        return rules.apply(cluster).analysis().replacesPrimaryThatCannotWrite();
+    }
+
+    @Override
     public boolean isFailoverOn(ClusterView cluster) {
         ReadinessEvaluator.Rules clusterRules = rules.apply(cluster);
         return clusterRules.policy().scope().primaryFilter().matches(cluster.name(), cluster.alias())

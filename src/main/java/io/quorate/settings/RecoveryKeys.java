@@ -76,9 +76,9 @@ public final class RecoveryKeys {
                     "ReplacePrimaryThatCannotWrite", false)
             .from(Origin.QUORATE)
             .perCluster("replaceUnwritablePrimary")
-            .doc("Fail over a primary that is reachable but cannot commit, because its disk is full or stalled."
-                    + " A commit that only waits for"
-                    + " a lock does not trigger a failover.");
+            .doc(
+                    "Fail over a primary that is reachable but commits nothing, once the write probe (`WriteProbeSeconds`) has"
+                            + " proved that its disk is full. A lock, a slow commit and a stalled disk are only reported.");
     public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.nonNegativeInteger(
                     "ReplacePrimaryRefusingClientsSeconds", 0)
             .from(Origin.QUORATE)

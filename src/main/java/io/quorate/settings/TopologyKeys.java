@@ -103,8 +103,8 @@ public final class TopologyKeys {
                     + " [pings](probe-scheduling.md#pings).");
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)
-            .doc("Interval at which the leader checks that commits succeed, by writing one row on each writable"
-                    + " primary that has replicas; 0 = off.");
+            .doc("Interval at which the leader checks that commits succeed, with an unlogged write on each writable"
+                    + " primary that has replicas; 0 = off. `ReplacePrimaryThatCannotWrite` needs this write probe.");
     public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "WriteProbeTimeoutSeconds", 5)
             .between(1, 3600)
@@ -113,8 +113,8 @@ public final class TopologyKeys {
                     + " longest time for which a backup holds a lock.");
     public static final Key<String> WRITE_PROBE_TABLE = AREA.text("WriteProbeTable", "quorate.write_probe")
             .from(Origin.QUORATE)
-            .doc("Table for the test write, as `schema.table`; created if missing. `MySQLTopologyUser` needs"
-                    + " SELECT, INSERT and UPDATE on the table, and also CREATE if the table does not exist yet.");
+            .doc("Table for the test write, as `schema.table`. `quorate prepare` creates the table, and grants"
+                    + " `MySQLTopologyUser` CREATE, SELECT, INSERT and DELETE on its schema.");
     public static final Key<String> PROVIDER_TYPE = AREA.choice("ProviderType", "mysql", "mysql", "postgresql")
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.POSTGRESQL)

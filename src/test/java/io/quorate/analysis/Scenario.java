@@ -165,8 +165,15 @@ public record Scenario(
             Instant startedAt = Topologies.NOW.minusSeconds(5L * i);
             updatedMemory = updatedMemory.updatedWith(
                     settings.contains("global-read-lock")
-                            ? WriteCheckResult.failed(primary, startedAt, "Waiting for global read lock")
-                            : WriteCheckResult.cannotWrite(primary, startedAt, "Waiting for disk space"));
+                            ? new WriteCheckResult(
+                                    primary, startedAt, WriteCheckResult.Result.FAILED, "Waiting for global read lock")
+                            : new WriteCheckResult(
+                                    primary,
+                                    startedAt,
+                                    WriteCheckResult.Result.CANNOT_WRITE,
+                                    "Waiting for disk space"));
+            String topologyText = snapshots.get(snapshots.size() - 1).topologyText();
+            updatedMemory = updatedMemory.updatedWith(Topologies.parse(topologyText, startedAt.plusSeconds(5)));
         }
         return updatedMemory;
     }

@@ -7,7 +7,6 @@ import io.quorate.model.Topologies;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A write probe must not create a transaction that only one server has. */
 class WriteTargetTest {
 
     private static Optional<InstanceKey> target(String topologyText) {
@@ -34,8 +33,8 @@ class WriteTargetTest {
     }
 
     @Test
-    void skipsAPrimaryWithStatementBasedLogging() {
-        assertThat(target("db1 primary format=STATEMENT\n+ db2")).isEmpty();
+    void theUnloggedWriteSuitsEveryBinaryLogFormat() {
+        assertThat(target("db1 primary format=STATEMENT\n+ db2")).isPresent();
         assertThat(target("db1 primary format=MIXED\n+ db2")).isPresent();
     }
 }

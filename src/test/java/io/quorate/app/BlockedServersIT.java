@@ -59,12 +59,10 @@ class BlockedServersIT {
                         1))) {
             SandboxServer primary = fixture.primary();
             SandboxServer replica = fixture.servers().replicas().get(0);
-            primary.execute(
-                    "GRANT CREATE, SELECT, INSERT, UPDATE ON quorate.* TO 'quorate'@'%'",
-                    "GRANT SELECT, LOCK TABLES ON app.* TO 'quorate'@'%'");
-            FailoverFixture.awaitThat("the write_probe table is replicated")
-                    .until(() -> replica.queryOne("SELECT table_rows FROM information_schema.tables"
-                                    + " WHERE table_name = 'write_probe'")
+            primary.execute("GRANT SELECT, LOCK TABLES ON app.* TO 'quorate'@'%'");
+
+            FailoverFixture.awaitThat("the grant is replicated")
+                    .until(() -> replica.queryOne("SELECT 1 FROM mysql.db WHERE db = 'app' AND user = 'quorate'")
                             .isPresent());
 
             try (Connection backupLock = lock(replica, "LOCK TABLES " + WriteLoad.TABLE + " READ")) {

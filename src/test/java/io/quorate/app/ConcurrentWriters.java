@@ -92,6 +92,8 @@ final class ConcurrentWriters implements AutoCloseable {
                 if (e.getErrorCode() != TABLE_IS_FULL || !rowFormat.equals(LARGE_ROW)) {
                     throw e;
                 }
+                // As a pool does after each request.
+                statement.execute("ROLLBACK");
                 hasRetried = true;
                 LockSupport.parkNanos(RETRY_PAUSE.toNanos());
             }

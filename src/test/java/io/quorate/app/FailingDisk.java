@@ -33,6 +33,8 @@ public final class FailingDisk implements AutoCloseable {
         FULL_LOGS,
         /** The volume with the tables is full, and the binary logs are elsewhere. Inserts fail instead of waiting. */
         FULL_DATA,
+        /** A small volume for the temporary tables, which a query can fill. */
+        FULL_TEMPORARY,
         FROZEN,
         READ_ONLY
     }
@@ -43,7 +45,7 @@ public final class FailingDisk implements AutoCloseable {
     final DurabilityFixture fixture;
     final SandboxServer primary;
     final List<SandboxServer> replicas;
-    private final SmallDisk disk;
+    final SmallDisk disk;
     private final Fault fault;
 
     private FailingDisk(SmallDisk disk, Fault fault, DurabilityFixture fixture) {
@@ -63,7 +65,7 @@ public final class FailingDisk implements AutoCloseable {
         settings.put("InstancePollSeconds", 5);
         settings.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
         settings.putAll(extraSettings);
-        SmallDisk disk = SmallDisk.mountFreezable(fault == Fault.FULL_LOGS ? 8 : 300);
+        SmallDisk disk = SmallDisk.mountFreezable(fault == Fault.FULL_LOGS || fault == Fault.FULL_TEMPORARY ? 8 : 300);
         DurabilityFixture fixture;
         try {
             ServerPool.Lease lease = startServers(distribution, serverOnDisk, fault, disk);
@@ -97,6 +99,8 @@ public final class FailingDisk implements AutoCloseable {
                 };
             case FULL_DATA ->
                 new String[] {"log-bin=" + createFolderBeside(disk).resolve("binlog")};
+            case FULL_TEMPORARY ->
+                new String[] {(distribution.isMariaDb() ? "tmpdir=" : "innodb-temp-tablespaces-dir=") + disk.folder()};
             case FROZEN, READ_ONLY -> new String[0];
         };
         Function<String, String[]> options = server -> server.equals(serverOnDisk) ? optionsOnDisk : new String[0];
@@ -108,7 +112,7 @@ public final class FailingDisk implements AutoCloseable {
                 .replica(ReplicaSpec.named("replica1").with(options.apply("replica1")))
                 .replicas(1)
                 .start());
-        if (fault != Fault.FULL_LOGS) {
+        if (fault != Fault.FULL_LOGS && fault != Fault.FULL_TEMPORARY) {
             disk.moveDataOf(lease.servers().server(serverOnDisk));
             lease.servers().primary().execute("SET GLOBAL read_only = 0");
             for (SandboxServer replica : lease.servers().replicas()) {
@@ -151,7 +155,7 @@ public final class FailingDisk implements AutoCloseable {
 
     void fail() {
         switch (fault) {
-            case FULL, FULL_LOGS -> disk.fill();
+            case FULL, FULL_LOGS, FULL_TEMPORARY -> disk.fill();
             case FULL_DATA -> {
                 fixture.writers.insertLargeRows(primary);
                 disk.fill();
@@ -186,6 +190,36 @@ public final class FailingDisk implements AutoCloseable {
                 "the old primary's clients are disconnected",
                 () -> assertThat(fixture.writers.haveAllFailed()).isTrue());
         fixture.writers.assertAcknowledgedRowsAreOn(successor);
+    }
+
+    /** Repeats the work and its assertions for that long, during which no recovery may start. */
+    void assertNoRecoveryDuring(Duration duration, Runnable work) {
+        long end = System.nanoTime() + duration.toNanos();
+        FailoverFixture.awaitThat("the time has passed")
+                .atMost(duration.plusMinutes(1))
+                .pollInterval(Duration.ofMillis(250))
+                .until(() -> {
+                    work.run();
+                    assertThat(fixture.cluster.recoveries())
+                            .as(fixture::describe)
+                            .isEmpty();
+                    return System.nanoTime() > end;
+                });
+    }
+
+    /** Waits for a finding, and returns its message. */
+    String awaitFinding(String code, String severity) {
+        return FailoverFixture.awaitThat(code + " is " + severity)
+                .pollInterval(Duration.ofMillis(250))
+                .until(
+                        () -> fixture.findings().findParents("code").stream()
+                                .filter(finding -> finding.path("code").asText().equals(code)
+                                        && finding.path("severity").asText().equals(severity))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .path("message")
+                .asText();
     }
 
     List<String> criticalCodes() {

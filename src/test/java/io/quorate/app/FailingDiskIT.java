@@ -10,6 +10,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -31,10 +32,10 @@ class FailingDiskIT {
     @CsvSource({
         "MYSQL_8_4, FULL",
         "MYSQL_8_4, FULL_DATA",
-        "MYSQL_8_4, FROZEN",
         "MYSQL_8_4, READ_ONLY",
         "MARIADB_11_4, FULL",
-        "MARIADB_11_4, FROZEN"
+        "MARIADB_11_4, FULL_LOGS",
+        "MARIADB_11_4, FULL_DATA"
     })
     void replacesAPrimaryWhoseDiskFails(ServerDistribution distribution, Fault fault) {
         try (FailingDisk disk = FailingDisk.start(distribution, "primary", fault, Map.of())) {
@@ -42,17 +43,47 @@ class FailingDiskIT {
         }
     }
 
-    /** MariaDB does not show why the inserts fail. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
+    void aStalledDiskIsLeftToAPerson(ServerDistribution distribution) {
+        try (FailingDisk disk = FailingDisk.start(distribution, "primary", Fault.FROZEN, Map.of())) {
+            disk.fail();
+            disk.awaitFinding("primary_cannot_write", "critical");
+            disk.assertNoRecoveryDuring(
+                    Duration.ofSeconds(20),
+                    () -> assertThat(disk.criticalCodes()).isNotEmpty());
+
+            disk.repair();
+            disk.fixture.awaitMoreRows();
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
+    void fullTablesAreCriticalButNotReplacedWhileAHeartbeatCommits(ServerDistribution distribution) {
+        try (FailingDisk disk = FailingDisk.start(distribution, "primary", Fault.FULL_DATA, Map.of())) {
+            disk.primary.execute("CREATE TABLE shop.heartbeat (beat INT)", "INSERT INTO shop.heartbeat VALUES (0)");
+            disk.fail();
+            disk.assertNoRecoveryDuring(
+                    Duration.ofSeconds(45), () -> disk.primary.execute("UPDATE shop.heartbeat SET beat = beat + 1"));
+
+            assertThat(disk.criticalCodes()).contains("primary_cannot_write");
+        }
+    }
+
+    /** Without the write probe, MariaDB does not show why the inserts fail. */
     @Tag("long")
     @Test
     void reportsFailingInsertsAndTheAdvisedFailoverEndsThem() {
-        try (FailingDisk disk =
-                FailingDisk.start(ServerDistribution.MARIADB_11_4, "primary", Fault.FULL_DATA, Map.of())) {
+        try (FailingDisk disk = FailingDisk.start(
+                ServerDistribution.MARIADB_11_4, "primary", Fault.FULL_DATA, Map.of("WriteProbeSeconds", 0))) {
             DurabilityFixture fixture = disk.fixture;
             disk.fail();
-            fixture.awaitAsserted(
-                    "the finding appears",
-                    () -> assertThat(disk.criticalCodes()).contains("primary_cannot_write"));
+            assertThat(disk.awaitFinding("write_probe_unavailable", "warning"))
+                    .contains("ReplacePrimaryThatCannotWrite");
+            disk.awaitFinding("writes_impaired", "warning");
             assertThat(fixture.cluster.recoveries()).isEmpty();
 
             InProcessClient client =
@@ -67,7 +98,7 @@ class FailingDiskIT {
             disk.assertOldPrimaryAcknowledgesNothingMore(successor);
             fixture.writers.connectTo(successor);
             fixture.awaitMoreRows();
-            assertThat(disk.criticalCodes()).doesNotContain("primary_cannot_write");
+            assertThat(fixture.findings().findValuesAsText("code")).doesNotContain("writes_impaired");
         }
     }
 
@@ -98,15 +129,17 @@ class FailingDiskIT {
     void losesNothingIfTheDiskRecoversDuringTheFailover(ServerDistribution distribution, @TempDir Path folder) {
         HookGate gate = new HookGate(folder);
         try (FailingDisk disk = FailingDisk.start(
-                distribution, "primary", Fault.FROZEN, Map.of("FencingProcesses", List.of(gate.command())))) {
+                distribution, "primary", Fault.FULL_LOGS, Map.of("FencingProcesses", List.of(gate.command())))) {
             disk.fail();
             gate.awaitStarted();
 
             disk.repair();
-            disk.fixture.awaitAsserted(
-                    "a commit waits",
-                    () -> assertThat(DurabilityFixture.statusOf(disk.primary, "wait_sessions"))
-                            .isPositive());
+            // The server repeats a write to a full disk only once a minute.
+            FailoverFixture.awaitThat("a commit waits, or the clients are gone")
+                    .atMost(Duration.ofSeconds(90))
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> disk.fixture.writers.haveAllFailed()
+                            || DurabilityFixture.statusOf(disk.primary, "wait_sessions") > 0);
             gate.open();
 
             disk.assertOldPrimaryAcknowledgesNothingMore(disk.awaitSuccessor());

@@ -12,6 +12,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
@@ -56,7 +57,11 @@ final class FailoverFixture implements AutoCloseable {
         this.servers = lease.servers();
         this.originalPrimary = servers.primary().key();
         this.load = WriteLoad.on(servers.primary());
-        this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), settings.apply(servers));
+        Map<String, ?> values = settings.apply(servers);
+        if (values.containsKey("WriteProbeSeconds") && !values.containsKey("ObserveOnly")) {
+            WriteProbeFixtures.prepare(servers.primary());
+        }
+        this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), values);
     }
 
     /** Starts a primary with the replicas {@code replica1} and {@code replica2}, and a third replica named {@code low}

@@ -17,6 +17,7 @@ import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.MonitoredCluster;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.QuorateCluster;
+import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.StallableLink;
@@ -225,6 +226,7 @@ class JdbcNodesIT {
                         .with("DetectClusterAliasQuery", '"' + ALIAS_QUERY + '"'));
         try {
             cluster.servers().primary().execute("GRANT INSERT ON mysql.plugin TO quorate@'%'");
+            WriteProbeFixtures.prepare(cluster.servers().primary());
             JdbcFixture.createSchema(cluster.servers().primary());
             cluster.start(ClusterNode::start);
             return cluster;

@@ -21,6 +21,10 @@ public final class DiskBench {
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_4;
         Fault fault = args.length > 2 ? Fault.valueOf(args[2]) : Fault.FULL;
+        if (fault == Fault.FROZEN || fault == Fault.FULL_TEMPORARY) {
+            throw new IllegalArgumentException(
+                    fault + " causes no failover; use FULL, FULL_LOGS, FULL_DATA or READ_ONLY");
+        }
         Report.begin("Failed volume of a primary: " + fault + ", " + distribution + ", recommended sample");
         double[] critical = new double[runs];
         double[] resumed = new double[runs];

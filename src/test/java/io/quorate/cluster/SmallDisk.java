@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** A separate file system that can be filled and, if it is on a loop device, frozen. */
 public final class SmallDisk implements AutoCloseable {
 
+    private static final Path THROTTLE = Path.of("/sys/fs/cgroup/blkio/blkio.throttle.write_bps_device");
+
     private final Path folder;
     private final Path fillerFile;
     private final Thread shutdownHook = new Thread(this::unmount, "unmount");
@@ -123,6 +125,17 @@ public final class SmallDisk implements AutoCloseable {
     /** Makes every write fail, as the kernel does after an I/O error. Only for a disk from {@link #mountFreezable}. */
     public void failWrites() {
         Commands.run("mount", "-o", "remount,abort", folder.toString());
+    }
+
+    /** Whether {@link #throttle} works on this machine. */
+    public static boolean canThrottle() {
+        return Files.isWritable(THROTTLE);
+    }
+
+    /** Limits the writes to this disk's loop device; 0 ends the limit. Only for a disk from {@link #mountFreezable}. */
+    public void throttle(int bytesPerSecond) throws IOException {
+        Files.writeString(
+                THROTTLE, Commands.run("mountpoint", "-d", folder.toString()).strip() + " " + bytesPerSecond);
     }
 
     /** Restarts the server with its data directory on this disk. */

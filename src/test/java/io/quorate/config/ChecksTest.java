@@ -135,7 +135,9 @@ class ChecksTest {
                         "{\"PreventCrossDataCenterMasterFailover\": true, \"DataCenterPattern\": \"-([a-z]+)$\"}"))
                 .isEmpty();
         assertThat(files.warnings("{\"RecoverLockedSemiSyncMaster\": true}")).hasSize(1);
-        assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true}")).isEmpty();
+        assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true}")).hasSize(1);
+        assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true, \"WriteProbeSeconds\": 2}"))
+                .isEmpty();
     }
 
     @Test

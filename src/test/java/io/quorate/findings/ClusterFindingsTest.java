@@ -107,6 +107,9 @@ class ClusterFindingsTest {
             db1 set=offline_mode:ON; + db2; + db3                   | CRITICAL | primary_cannot_write
             db1 set=innodb_read_only:1; + db2; + db3                | CRITICAL | primary_cannot_write
             db1 stall-DISK_FULL; + db2; + db3                       | CRITICAL | primary_cannot_write
+            db1 stall-INSERTS_FAIL; + db2; + db3                    | WARNING  | writes_impaired
+            db1 row-lock-wait; + db2; + db3                         | WARNING  | writes_impaired
+            db1 table-lock-wait; + db2; + db3                       | CRITICAL | primary_cannot_write
             db1 stall-STORAGE; + db2; + db3                         | OK       |
             db1; + db2; + db3 timeout                               | WARNING  | server_unreachable
             db1; + db2; + db3 stopped                               | WARNING  | replication_stopped
@@ -368,7 +371,7 @@ class ClusterFindingsTest {
 
     @Test
     void missingPrivilegesComeWithAGrantStatement() {
-        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil");
+        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil", false);
         fleet.observe("db1\n+ db2 lacks=RELOAD\n+ db3 lacks=SYSTEM_USER");
 
         assertThat(codes()).containsExactly("missing_privileges");
@@ -377,7 +380,7 @@ class ClusterFindingsTest {
 
     @Test
     void aServerThatIsExcludedFromProblemsIsOnlyInfo() {
-        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate");
+        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate", false);
         fleet.observe("db1\n+ db2\n+ db3 stopped");
 
         assertThat(finding("replication_stopped").severity()).isEqualTo(FindingSeverity.INFO);

@@ -16,6 +16,7 @@ public final class ServerImpairmentsFixtures {
                 base.queryErrors(),
                 base.channelsWithoutAccount(),
                 base.channelsNeverConnected(),
-                base.commitStall());
+                base.commitStall(),
+                base.lockWait());
     }
 }

@@ -112,6 +112,10 @@ final class TopologyKeywords {
         registerValue("cluster-domain", (spec, argument) -> spec.clusterDomain = argument);
         registerFlag("pseudo-gtid", spec -> spec.pseudoGtid = true);
         registerFlag("no-credentials", spec -> spec.hasReplicationCredentials = false);
+        for (String lock : List.of("row", "table")) {
+            LockWait wait = new LockWait(lock.equals("row"), 10, List.of(new LockWait.Holder(42, "batch")), true);
+            registerFlag(lock + "-lock-wait", spec -> spec.lockWait = Optional.of(wait));
+        }
         for (CommitStall stall : CommitStall.values()) {
             registerFlag("stall-" + stall, spec -> spec.commitStall = Optional.of(stall));
         }

@@ -74,6 +74,7 @@ final class TopologyServerSpec {
     boolean hasReplicationCredentials = true;
     boolean refusesClients;
     Optional<CommitStall> commitStall = Optional.empty();
+    Optional<LockWait> lockWait = Optional.empty();
     String applierWaitState = "";
 
     // Replication.
@@ -220,7 +221,8 @@ final class TopologyServerSpec {
                         Map.of(),
                         List.of(),
                         List.of(),
-                        commitStall),
+                        commitStall,
+                        lockWait),
                 new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
                 new ServerSettings(settings, persistedSettings));
     }

@@ -41,9 +41,8 @@ class SessionSetupIT {
                 Statement clientStatement = client.createStatement()) {
             SandboxServer primary = servers.primary();
             SandboxServer replica = servers.server("replica1");
-            primary.execute(
-                    "GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO quorate@'%'",
-                    "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
+            WriteProbeFixtures.prepare(primary);
+            primary.execute("CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
             servers.awaitCaughtUp(TIMEOUT);
             Instance primaryWithDefaults = probe(primary, MySqlFixture.settings());
             Instance replicaWithDefaults = probe(replica, MySqlFixture.settings());
@@ -71,9 +70,9 @@ class SessionSetupIT {
             UnusualGlobals.applyWithReplicationBlockingSettings(primary);
             try (WriteProbeConnection probeConnection = singleAccountGateways(
                             MySqlFixture.settings(), InstantSource.system())
-                    .forWriteProbe(
-                            primary.key(), WriteProbeTable.parse("probe.writes").orElseThrow(), TIMEOUT)) {
-                assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(WriteCheckResult.Result.WRITTEN);
+                    .forWriteProbe(primary.key(), WriteProbeFixtures.TABLE, TIMEOUT)) {
+                assertThat(probeConnection.attempt(Instant.now(), true).result())
+                        .isEqualTo(WriteCheckResult.Result.WRITTEN);
             }
             primary.execute("SET GLOBAL sql_select_limit = 0", "SET GLOBAL init_connect = DEFAULT");
             assertThat(probe(primary, MySqlFixture.settings()).replicas()).isEqualTo(primaryWithDefaults.replicas());

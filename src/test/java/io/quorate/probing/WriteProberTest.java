@@ -33,7 +33,7 @@ class WriteProberTest {
         }
 
         @Override
-        public WriteCheckResult attempt(Instant startedAt) {
+        public WriteCheckResult attempt(Instant startedAt, boolean isSuspected) {
             calls.add("write " + key.host());
             return WriteCheckResult.written(key, startedAt);
         }
@@ -52,20 +52,20 @@ class WriteProberTest {
 
     @Test
     void aPendingWriteIsNotDuplicatedAndBlocksNoOtherServer() {
-        prober.probeAll(Set.of(DB1));
-        prober.probeAll(Set.of(DB1, DB2));
+        prober.probeAll(Set.of(DB1), key -> false);
+        prober.probeAll(Set.of(DB1, DB2), key -> false);
         assertThat(tasks).hasSize(2);
         runQueuedTasks();
         assertThat(calls).containsExactly("write db1", "write db2");
-        prober.probeAll(Set.of(DB1));
+        prober.probeAll(Set.of(DB1), key -> false);
         runQueuedTasks();
         assertThat(calls).containsExactly("write db1", "write db2", "close db2", "write db1");
     }
 
     @Test
     void removingAServerClearsItsResultAndClosesItsConnection() {
-        prober.probeAll(Set.of(DB1));
-        prober.probeAll(Set.of());
+        prober.probeAll(Set.of(DB1), key -> false);
+        prober.probeAll(Set.of(), key -> false);
         runQueuedTasks();
         assertThat(results).containsExactly(WriteCheckResult.notTried(DB1, NOW, ""));
         assertThat(calls).contains("close db1");

@@ -8,6 +8,7 @@ import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.SampleSettings;
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
@@ -56,6 +57,7 @@ final class OperatedCluster implements AutoCloseable {
     private Map<String, String> prepare(SandboxTopology servers) {
         SandboxServer primary = servers.primary();
         primary.execute("GRANT CREATE, SELECT, INSERT, DELETE ON quorate.* TO quorate@'%'");
+        WriteProbeFixtures.prepare(primary);
         if (!primary.distribution().isMariaDb()) {
             primary.execute("GRANT INSERT ON mysql.plugin TO quorate@'%'");
         }

@@ -47,6 +47,7 @@ final class FindingsSetup {
         return new FindingSettings(
                 OperationPolicy.thresholds(configuration),
                 key -> ignoredHosts.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString())),
-                configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
+                configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER),
+                configuration.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0);
     }
 }

@@ -90,13 +90,17 @@ public final class WriteProbeSchedule {
 
     private synchronized void tick(Optional<WriteProbeSettings> configuredSettings) {
         if (!configuredSettings.equals(settings)) {
-            prober.ifPresent(previousProber -> previousProber.probeAll(Set.of()));
+            prober.ifPresent(previousProber -> previousProber.probeAll(Set.of(), this::isSuspected));
             prober = configuredSettings.map(proberFactory);
             settings = configuredSettings;
         }
         if (settings.isPresent() && ++elapsedSeconds % settings.get().intervalSeconds() == 0) {
-            prober.orElseThrow().probeAll(log.leadership().isLeader() ? targets() : Set.of());
+            prober.orElseThrow().probeAll(log.leadership().isLeader() ? targets() : Set.of(), this::isSuspected);
         }
+    }
+
+    private boolean isSuspected(InstanceKey primary) {
+        return readModel.view().member(primary).filter(WriteTarget::isSuspected).isPresent();
     }
 
     /** Returns the primaries to test. Clusters with a running recovery are skipped. */

@@ -50,6 +50,12 @@ public enum FindingCode {
     FENCE_UNCONFIRMED(WARNING, OUTSIDE, "A former primary has not been seen read-only since the failover."),
     DURABILITY_AT_RISK(
             WARNING, OUTSIDE, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),
+    WRITES_IMPAIRED(
+            WARNING,
+            OUTSIDE,
+            "Writers have waited 10 seconds for a row lock, or inserts keep failing and no write probe can tell why."),
+    WRITE_PROBE_UNAVAILABLE(
+            WARNING, OUTSIDE, "The write probe cannot run, so a primary with a full disk is not replaced."),
     SERVER_REPLACED(WARNING, OUTSIDE, "Another server answers at the address of a former primary or lost replica."),
     SERVER_LEFT_BEHIND(WARNING, QUORATE, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, OUTSIDE, "A server has transactions that its source or the current primary lacks."),

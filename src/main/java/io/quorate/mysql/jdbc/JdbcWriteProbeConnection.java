@@ -3,13 +3,17 @@ package io.quorate.mysql.jdbc;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.WriteCheckResult;
+import io.quorate.model.WriteCheckResult.Result;
 import io.quorate.mysql.WriteProbeConnection;
 import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.connection.ConnectionGuard;
 import io.quorate.mysql.connection.ServerConnection;
+import io.quorate.mysql.probe.BinaryLogSpace;
+import io.quorate.mysql.probe.GrowthTestSchedule;
 import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,25 +23,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Runs the write probe as one conditional {@code INSERT}. */
+/**
+ * Runs the statements of {@link WriteProbeTable}. Only the growth test can prove that tables are full: its table is
+ * new, so no trigger or lock of a client can make it fail with a storage error.
+ */
 final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
-    private static final int NO_SUCH_SCHEMA = 1049;
-    private static final int NO_SUCH_TABLE = 1146;
-    /**
-     * Errors which mean that the disk is full or unwritable (3, 20, 1021, 1026, 1030, 1114), or that the binary log
-     * is unwritable (1598). Other errors indicate a problem with the table, not the server.
-     */
-    private static final Set<Integer> STORAGE_ERRORS = Set.of(3, 20, 1021, 1026, 1030, 1114, 1598);
-
+    private static final int OUT_OF_RANGE = 1690;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
-    /**
-     * Process list states that do not prove a storage failure. Another session can release a lock, and a wait for
-     * semi-sync is diagnosed separately.
-     */
-    private static final Pattern LOCK_OR_SEMI_SYNC_WAIT =
-            Pattern.compile("lock|flush|semi-?sync", Pattern.CASE_INSENSITIVE);
+    private static final int DEADLOCK = 1213;
+    /** The server has become read-only or is shutting down, or a takeover has killed the statement. */
+    private static final Set<Integer> INTERRUPTIONS = Set.of(1053, 1290, 1317, 1836, 1927);
 
+    private static final Set<Integer> DISK_FULL_ERRORS = Set.of(1021, 1114, 3675);
+    /** These errors quote the cause, which can also be a lack of memory or of file descriptors. */
+    private static final Set<Integer> FILE_ERRORS = Set.of(1, 3, 1004, 1005, 1026, 1030);
+    /** EIO, ENOSPC, EROFS, EDQUOT and the handler's "no more room in record file". */
+    private static final Pattern STORAGE_CAUSE =
+            Pattern.compile("(?i)(?:errno|errcode|error):? (?:5|28|30|122|135)\\b");
+
+    private final GrowthTestSchedule growthTests = new GrowthTestSchedule();
     private final ConnectionGuard guard;
     private final Duration timeout;
     private final WriteProbeTable table;
@@ -52,20 +57,37 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     }
 
     @Override
-    public WriteCheckResult attempt(Instant startedAt) {
-        Attempt attempt = new Attempt(startedAt);
+    public WriteCheckResult attempt(Instant startedAt, boolean isSuspected) {
+        Attempt attempt = new Attempt(startedAt, isSuspected);
         try {
             return guard.call(timeout, attempt);
         } catch (ServerException e) {
-            String reason = "A write was not committed: " + e.getMessage();
-            if (attempt.isWriting && STORAGE_ERRORS.contains(e.errorNumber())) {
-                return WriteCheckResult.cannotWrite(key(), startedAt, reason);
-            }
-            boolean hasHung = e.failure().kind() == ProbeFailure.Kind.TIMEOUT || e.errorNumber() == LOCK_WAIT_TIMEOUT;
-            return attempt.isWriting && hasHung
-                    ? WriteCheckResult.failed(key(), startedAt, reason)
-                    : WriteCheckResult.notTried(key(), startedAt, String.valueOf(e.getMessage()));
+            // Only a new connection sees a global privilege that is granted later.
+            guard.close();
+            return attempt.result(attempt.isWriting ? classify(e) : Result.NOT_TRIED, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Result classify(ServerException error) {
+        int number = error.errorNumber();
+        if (error.failure().kind() == ProbeFailure.Kind.TIMEOUT || isLockError(number)) {
+            return Result.FAILED;
+        }
+        return number == 0 || error.failure().isUnreachable() || INTERRUPTIONS.contains(number)
+                ? Result.NOT_TRIED
+                : Result.UNAVAILABLE;
+    }
+
+    private static boolean isLockError(int number) {
+        return number == LOCK_WAIT_TIMEOUT || number == DEADLOCK;
+    }
+
+    private static boolean isStorageError(SQLException error) {
+        return DISK_FULL_ERRORS.contains(error.getErrorCode())
+                || (FILE_ERRORS.contains(error.getErrorCode())
+                        && STORAGE_CAUSE
+                                .matcher(String.valueOf(error.getMessage()))
+                                .find());
     }
 
     private InstanceKey key() {
@@ -80,10 +102,12 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     private final class Attempt implements ConnectionGuard.Call<WriteCheckResult> {
 
         private final Instant startedAt;
+        private final boolean isSuspected;
         private boolean isWriting;
 
-        Attempt(Instant startedAt) {
+        Attempt(Instant startedAt, boolean isSuspected) {
             this.startedAt = startedAt;
+            this.isSuspected = isSuspected;
         }
 
         @Override
@@ -94,75 +118,87 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
         @Override
         public WriteCheckResult run(ServerConnection connection, Deadline deadline) throws SQLException {
-            Optional<WriteCheckResult> pendingWrite = mayHavePendingWrite ? pendingWrite(connection) : Optional.empty();
+            List<List<Row>> state = connection.queryAll(List.of(
+                    "SELECT @@global.read_only AS read_only, SUBSTRING_INDEX(USER(), '@', 1) AS user",
+                    GrowthTestSchedule.COUNTERS_QUERY));
+            Row session = state.get(0).get(0);
+            if (session.isReadOnly()) {
+                return result(Result.NOT_TRIED, key() + " is read-only");
+            }
+            // Unlike information_schema.processlist, this statement needs no disk.
+            List<Row> threads =
+                    isSuspected || mayHavePendingWrite ? connection.query("SHOW FULL PROCESSLIST") : List.of();
+            BinaryLogSpace logSpace =
+                    isSuspected ? BinaryLogSpace.read(connection, threads) : BinaryLogSpace.NO_EVIDENCE;
+            if (logSpace == BinaryLogSpace.FULL) {
+                return result(Result.BINARY_LOG_FULL, "A commit waits for space on the volume of the binary log");
+            }
+            Optional<WriteCheckResult> pendingWrite = pendingWrite(threads, session.textOrEmpty("user"));
+            mayHavePendingWrite = pendingWrite.isPresent();
             if (pendingWrite.isPresent()) {
                 return pendingWrite.get();
             }
-            mayHavePendingWrite = false;
-            return write(connection)
-                    ? WriteCheckResult.written(key(), startedAt)
-                    : WriteCheckResult.notTried(key(), startedAt, key() + " is read-only");
-        }
-
-        /**
-         * Reports an earlier probe write that still hangs in the server; empty if there is none. The client of that
-         * write has disconnected by now, and a write that waits for a lock usually ends on a disconnect. The result is
-         * therefore {@code CANNOT_WRITE}, unless the process list state shows a wait for a lock or for semi-sync, which
-         * gives {@code FAILED}.
-         */
-        private Optional<WriteCheckResult> pendingWrite(ServerConnection connection) throws SQLException {
-            // Unlike information_schema.processlist, this statement needs no disk.
-            return connection.query("SHOW FULL PROCESSLIST").stream()
-                    .filter(row -> table.isWrite(row.textOrEmpty("info")))
-                    .max(Comparator.comparingLong(row -> row.numberOrZero("time")))
-                    .map(row -> {
-                        String state = row.textOrEmpty("state");
-                        String reason = "A write has not been committed for " + row.numberOrZero("time")
-                                + " s; its process list state is: " + (state.isBlank() ? "(empty)" : state);
-                        return LOCK_OR_SEMI_SYNC_WAIT.matcher(state).find()
-                                ? WriteCheckResult.failed(key(), startedAt, reason)
-                                : WriteCheckResult.cannotWrite(key(), startedAt, reason);
-                    });
-        }
-
-        private boolean write(ServerConnection connection) throws SQLException {
-            try {
-                return writeRow(connection);
-            } catch (SQLException e) {
-                if (e.getErrorCode() != NO_SUCH_TABLE && e.getErrorCode() != NO_SUCH_SCHEMA) {
-                    throw e;
-                }
-                return createTable(connection) && writeRow(connection);
-            }
-        }
-
-        private boolean writeRow(ServerConnection connection) throws SQLException {
             isWriting = true;
-            List<List<Row>> results = connection.queryAll(List.of(table.writeSql(), "SELECT ROW_COUNT() AS written"));
-            return results.get(1).get(0).numberOrZero("written") > 0;
+            return write(connection, state.get(1))
+                    .map(error -> result(
+                            logSpace == BinaryLogSpace.MAY_BE_FULL ? Result.BINARY_LOG_FULL : Result.CANNOT_WRITE,
+                            "Tables cannot grow: " + error.getMessage()))
+                    .orElseGet(() -> WriteCheckResult.written(key(), startedAt));
         }
 
-        /**
-         * Creates the table, unless the server is read-only. This is needed only once per cluster, because the table
-         * replicates like any other.
-         */
-        private boolean createTable(ServerConnection connection) throws SQLException {
-            if (connection
-                    .query("SELECT @@global.read_only AS read_only")
-                    .get(0)
-                    .isReadOnly()) {
-                return false;
-            }
+        /** Reports an earlier probe write that still hangs in the server; empty if there is none. */
+        private Optional<WriteCheckResult> pendingWrite(List<Row> threads, String user) {
+            return threads.stream()
+                    .filter(row ->
+                            row.textOrEmpty("user").equals(user) && WriteProbeTable.isProbe(row.textOrEmpty("info")))
+                    .max(Comparator.comparingLong(row -> row.numberOrZero("time")))
+                    .map(row -> result(
+                            Result.FAILED,
+                            "A write has not been committed for " + row.numberOrZero("time")
+                                    + " s; its process list state is '" + row.textOrEmpty("state") + "'"));
+        }
+
+        /** Returns the storage error of the growth test, and throws any other error. */
+        private Optional<SQLException> write(ServerConnection connection, List<Row> counters) throws SQLException {
             try {
-                connection.query(table.createTableSql());
+                connection.queryAll(table.commitSql(timeout.toSeconds() + 1));
             } catch (SQLException e) {
-                if (e.getErrorCode() != NO_SUCH_SCHEMA) {
+                if (!isStorageError(e) || !SqlErrors.leavesConnectionUsable(e)) {
                     throw e;
                 }
-                connection.query(table.createSchemaSql());
-                connection.query(table.createTableSql());
+                connection.query("ROLLBACK");
+                return Optional.of(testGrowthIfDue(connection, counters, /* hasEvidence= */ true)
+                        .orElseThrow(() -> e));
             }
-            return true;
+            return testGrowthIfDue(connection, counters, isSuspected);
+        }
+
+        private Optional<SQLException> testGrowthIfDue(
+                ServerConnection connection, List<Row> counters, boolean hasEvidence) throws SQLException {
+            if (!growthTests.isDue(counters, hasEvidence, startedAt)) {
+                return Optional.empty();
+            }
+            try {
+                connection.queryAll(table.growthSql());
+            } catch (SQLException e) {
+                if (isStorageError(e)) {
+                    return Optional.of(e);
+                }
+                // A backup lock blocks DDL, and no client's write. After a timeout, the next attempt tests only the
+                // commit.
+                if (e.getErrorCode() == 0) {
+                    growthTests.recordNoFault(startedAt);
+                }
+                if (e.getErrorCode() != OUT_OF_RANGE && !isLockError(e.getErrorCode())) {
+                    throw e;
+                }
+            }
+            growthTests.recordNoFault(startedAt);
+            return Optional.empty();
+        }
+
+        private WriteCheckResult result(Result result, String message) {
+            return new WriteCheckResult(key(), startedAt, result, message);
         }
     }
 }

@@ -142,7 +142,7 @@ public final class BlockageReader {
         }
     }
 
-    private static List<Row> queryIfAllowed(Session session, String query) throws SQLException {
+    static List<Row> queryIfAllowed(Session session, String query) throws SQLException {
         try {
             return session.query(query);
         } catch (SQLException e) {

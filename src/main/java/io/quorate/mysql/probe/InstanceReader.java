@@ -98,7 +98,8 @@ public final class InstanceReader {
                 queryErrors(probe, !channels.isEmpty()),
                 channelsWithoutAccount(probe, channels),
                 channelsNeverConnected(probe),
-                probe.commitStall());
+                probe.commitStall(),
+                probe.lockWait());
     }
 
     /**

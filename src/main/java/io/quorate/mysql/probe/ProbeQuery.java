@@ -15,7 +15,7 @@ enum ProbeQuery {
      * a backlog.
      */
     WAITING_APPLIERS(Category.OPTIONAL, "the applier threads"),
-    /** Client threads whose commits wait. Sent only to a server without a source. */
+    /** Client threads whose commits wait, or whose statements have run for long. Sent only to a server without a source. */
     WAITING_COMMITS(Category.OPTIONAL, "the waiting commits"),
     /** Whether InnoDB cannot extend a table. Sent only to a server without a source, after a rollback and a log entry. */
     FULL_TABLES(Category.OPTIONAL, "the error log"),

@@ -2,6 +2,7 @@ package io.quorate.mysql.probe;
 
 import io.quorate.model.BinlogStart;
 import io.quorate.model.CommitStall;
+import io.quorate.model.LockWait;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.UserQuery;
 import io.quorate.mysql.sql.Row;
@@ -27,7 +28,8 @@ public record ProbeRows(
         boolean refusesClients,
         Optional<BinlogStart> binlogStart,
         Map<String, String> errors,
-        Optional<CommitStall> commitStall) {
+        Optional<CommitStall> commitStall,
+        Optional<LockWait> lockWait) {
 
     Row variables() {
         return firstRow(ProbeQuery.VARIABLES);

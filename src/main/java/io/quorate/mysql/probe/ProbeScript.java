@@ -204,9 +204,9 @@ public final class ProbeScript {
         }
         Map<ProbeQuery, List<Row>> results = execute(session, queries);
         hasResponded = true;
-        boolean waitsForSemiSync = (isBinlogBlocked
-                        || !results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of())
-                                .isEmpty())
+        List<Row> threads = results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of());
+        boolean areCommitsWaiting = isBinlogBlocked || CommitStallReader.hasWaitingCommit(threads);
+        boolean waitsForSemiSync = areCommitsWaiting
                 && SemiSyncReader.read(Row.of(), results.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0)
                                 .waitingCommits()
                         > 0;
@@ -260,10 +260,14 @@ public final class ProbeScript {
                 waitsForSemiSync
                         ? Optional.empty()
                         : CommitStallReader.read(
-                                results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of()),
+                                threads,
                                 isBinlogBlocked,
                                 areTablesFull,
-                                !isReplica && clientErrors.areInsertsFailing()));
+                                !isReplica && clientErrors.areInsertsFailing()),
+                // A commit that waits keeps its locks, so those locks are not the cause.
+                areCommitsWaiting
+                        ? Optional.empty()
+                        : new LockWaitReader(session, currentProfile.version(), blockedStatements).read(threads));
     }
 
     /** Takes the counters out of the results, because they change in every probe and are not worth caching. */

@@ -12,17 +12,14 @@ import java.util.stream.Collectors;
  * @param refusedConnections also for lack of file descriptors or threads, while open connections still work
  * @param inserts the statements that tried to add rows, whether or not they succeeded
  * @param rollbacks the statements and transactions that a storage engine rolled back
- * @param requestedRollbacks the {@code ROLLBACK} statements of clients
  * @param lastLoggedAt the time of the last entry in the error log, in microseconds; 0 before MySQL 8.0.22
  */
-record StatusCounters(
-        long refusedConnections, long inserts, long rollbacks, long requestedRollbacks, long lastLoggedAt) {
+record StatusCounters(long refusedConnections, long inserts, long rollbacks, long lastLoggedAt) {
 
     private enum Counter {
         REFUSED_CONNECTIONS,
         INSERTS,
         ROLLBACKS,
-        REQUESTED_ROLLBACKS,
         LAST_LOGGED_AT
     }
 
@@ -33,8 +30,8 @@ record StatusCounters(
             "Com_insert", Counter.INSERTS,
             "Com_insert_select", Counter.INSERTS,
             "Com_replace", Counter.INSERTS,
+            "Com_load", Counter.INSERTS,
             "Handler_rollback", Counter.ROLLBACKS,
-            "Com_rollback", Counter.REQUESTED_ROLLBACKS,
             "Error_log_latest_write", Counter.LAST_LOGGED_AT);
 
     static final String QUERY = COUNTERS_BY_VARIABLE.keySet().stream()
@@ -53,7 +50,6 @@ record StatusCounters(
                 sums.getOrDefault(Counter.REFUSED_CONNECTIONS, 0L),
                 sums.getOrDefault(Counter.INSERTS, 0L),
                 sums.getOrDefault(Counter.ROLLBACKS, 0L),
-                sums.getOrDefault(Counter.REQUESTED_ROLLBACKS, 0L),
                 sums.getOrDefault(Counter.LAST_LOGGED_AT, 0L));
     }
 
@@ -63,12 +59,14 @@ record StatusCounters(
                 Math.max(0, refusedConnections - earlier.refusedConnections),
                 Math.max(0, inserts - earlier.inserts),
                 Math.max(0, rollbacks - earlier.rollbacks),
-                Math.max(0, requestedRollbacks - earlier.requestedRollbacks),
                 Math.max(0, lastLoggedAt - earlier.lastLoggedAt));
     }
 
-    /** An estimate, because a server does not count errors by statement. Updates are left out, since many change nothing. */
+    /**
+     * An upper bound, because a server does not count errors by statement. {@code Com_rollback} cannot be subtracted,
+     * because the empty rollbacks of a pool reach no storage engine. Updates are left out, since many change nothing.
+     */
     long failedInserts() {
-        return Math.min(inserts, Math.max(0, rollbacks - requestedRollbacks));
+        return Math.min(inserts, rollbacks);
     }
 }

@@ -78,6 +78,11 @@ public interface ReadinessQueries {
         return DurabilityPolicy.UNMANAGED;
     }
 
+    /** {@code ReplacePrimaryThatCannotWrite}, or the cluster's own value. */
+    default boolean replacesPrimaryThatCannotWrite(ClusterView cluster) {
+        return false;
+    }
+
     /** Whether the filters or the cluster's policy select the cluster's primary for automatic failover. */
     default boolean isFailoverOn(ClusterView cluster) {
         return false;

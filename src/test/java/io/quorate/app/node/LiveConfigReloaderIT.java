@@ -85,7 +85,14 @@ class LiveConfigReloaderIT {
                     "reloaded.probe"));
             node.reload();
 
-            await("the new data center query finds the table that the write probe created")
+            await("the write probe misses its table")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> node.operator()
+                            .read("v2/findings")
+                            .findValuesAsText("code")
+                            .contains("write_probe_unavailable"));
+            servers.primary().execute("CREATE TABLE reloaded.probe (id INT PRIMARY KEY, written_at DATETIME(6))");
+            await("the new data center query finds the table")
                     .atMost(Duration.ofSeconds(90))
                     .until(() -> node.readModel()
                             .view()

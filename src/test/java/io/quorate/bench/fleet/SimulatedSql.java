@@ -1,6 +1,7 @@
 package io.quorate.bench.fleet;
 
 import io.quorate.mysql.ChannelSettings;
+import io.quorate.mysql.WriteProbeTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -214,7 +215,11 @@ Source_public_key_path Get_Source_public_key Network_Namespace
             String[] words = sql.split(" ");
             return server -> server.variables.put(words[2], words[4]);
         }
-        if (sql.startsWith("SET ") || sql.startsWith("DO ") || sql.startsWith("INSERT ")) {
+        if (sql.startsWith("SET ")
+                || sql.startsWith("DO ")
+                || sql.startsWith("INSERT ")
+                || sql.equals("BEGIN")
+                || WriteProbeTable.isProbe(sql)) {
             return server -> {};
         }
         throw unsupported(sql);

@@ -24,7 +24,8 @@ class ClientErrorsTest {
             one burst                     |  5 | 500/500/0/0 0/0/0/0                     | false
             occasional duplicate keys     |  5 | 2/2/0/0 2/2/0/0 2/2/0/0 2/2/0/0 2/2/0/0 | false
             duplicate keys among commits  |  5 | 99/98/0/1 99/98/0/1 99/98/0/1           | false
-            INSERT IGNORE and a pool      |  5 | 99/50/50/0 99/50/50/0 99/50/50/0        | false
+            INSERT IGNORE and a pool      |  5 | 99/0/99/0 99/0/99/0 99/0/99/0           | false
+            failed inserts and a pool     |  5 | 50/50/50/0 50/50/50/0                   | true
             readers that disconnect       |  5 | 0/50/0/0 0/50/0/0 0/50/0/0              | false
             a restart                     |  5 | 20/20/0/0 -999/-999/0/0                 | false
             """)
@@ -38,11 +39,18 @@ class ClientErrorsTest {
             Arrays.setAll(totals, i -> totals[i] + Long.parseLong(increases[i]));
             now += Duration.ofSeconds(pollSeconds).toNanos();
             errors.update(
-                    new StatusCounters(0, totals[0], totals[1], totals[2], 0),
+                    StatusCounters.of(List.of(
+                            counter("Com_insert", totals[0]),
+                            counter("Handler_rollback", totals[1]),
+                            counter("Com_rollback", totals[2]))),
                     List.of(Row.of("position", Long.toString(totals[3]))),
                     now);
         }
 
         assertThat(errors.areInsertsFailing()).as(situation).isEqualTo(expected);
+    }
+
+    static Row counter(String name, long value) {
+        return Row.of("variable_name", name, "value", Long.toString(value));
     }
 }

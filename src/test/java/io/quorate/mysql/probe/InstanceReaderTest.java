@@ -41,6 +41,7 @@ class InstanceReaderTest {
                 false,
                 Optional.empty(),
                 Map.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

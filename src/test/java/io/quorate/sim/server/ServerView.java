@@ -109,6 +109,7 @@ final class ServerView {
                         Map.of(),
                         List.of(),
                         hasNeverConnected ? List.of("") : List.of(),
+                        Optional.empty(),
                         Optional.empty()),
                 ScheduledEvents.NONE,
                 settings());

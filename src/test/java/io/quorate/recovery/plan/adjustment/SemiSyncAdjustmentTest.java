@@ -75,6 +75,7 @@ class SemiSyncAdjustmentTest {
                                 Map.of(),
                                 List.of(""),
                                 List.of(),
+                                Optional.empty(),
                                 Optional.empty()),
                         server.events(),
                         server.settings()));

@@ -24,14 +24,19 @@ import org.junit.jupiter.api.Test;
 /** The forecast for a primary that is reachable but cannot commit writes. */
 class UnwritablePrimaryForecastTest {
 
-    private static final Topology TOPOLOGY = Topologies.parse("db1 primary writable\n+ db2 read-only\n+ db3 read-only");
+    private static final String SERVERS = "db1 primary writable\n+ db2 read-only\n+ db3 read-only";
+    private static final Topology TOPOLOGY = Topologies.parse(SERVERS);
 
     private static ReadinessForecast forecast(boolean isReplacementEnabled, WriteCheckResult.Result result) {
         AnalysisSettings settings = withReplacePrimaryThatCannotWrite(AnalysisSettings.DEFAULT, isReplacementEnabled);
-        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(TOPOLOGY);
-        for (int secondsAgo = 3; secondsAgo > 0; secondsAgo--) {
+        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH);
+        for (int secondsAgo = 12; secondsAgo > 0; secondsAgo--) {
             memory = memory.updatedWith(new WriteCheckResult(
-                    Topologies.key("db1"), Topologies.NOW.minusSeconds(secondsAgo), result, "waiting for commit"));
+                            Topologies.key("db1"),
+                            Topologies.NOW.minusSeconds(secondsAgo),
+                            result,
+                            "waiting for commit"))
+                    .updatedWith(Topologies.parse(SERVERS, Topologies.NOW.minusSeconds(secondsAgo - 1)));
         }
         ReadinessEvaluator readinessEvaluator = readinessEvaluator(
                 rules(ReadinessFixtures.RECOVER_ALL, settings),

@@ -1,0 +1,19 @@
+package io.quorate.mysql;
+
+import io.quorate.model.Grant;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.settings.TopologyKeys;
+
+/** Provides for the write probe on sandbox servers, as {@code quorate prepare} does. */
+public final class WriteProbeFixtures {
+
+    public static final WriteProbeTable TABLE =
+            WriteProbeTable.parse(TopologyKeys.WRITE_PROBE_TABLE.defaultValue()).orElseThrow();
+
+    private WriteProbeFixtures() {}
+
+    public static void prepare(SandboxServer primary) {
+        primary.execute(
+                TABLE.createSchemaSql(), TABLE.createTableSql(), Grant.WRITE_PROBE.advice() + " TO quorate@'%'");
+    }
+}
