@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs shell commands with the vendor's command-line client and binary log reader. */
+/** Runs shell commands with the vendor's command-line client, dump program and binary log reader. */
 public final class ClientPrograms {
 
     private final SandboxServer server;
@@ -22,11 +22,14 @@ public final class ClientPrograms {
         String login = " --user=root --host=127.0.0.1 --port=" + server.port();
         if (server.distribution().isMariaDb()) {
             functions = function("mariadb", "mariadb-10.11-client", login)
+                    + function("mariadb-dump", "mariadb-10.11-client", login)
                     + function("mariadb-binlog", "mariadb-10.11-client", "");
         } else {
             // A mysqlbinlog may not know the events of a later version.
             String folder = server.distribution() == ServerDistribution.MYSQL_9 ? "mysql-9" : "mysql-8.4-client";
-            functions = function("mysql", "mysql-8.4-client", login) + function("mysqlbinlog", folder, "");
+            functions = function("mysql", "mysql-8.4-client", login)
+                    + function("mysqldump", "mysql-8.4-client", login)
+                    + function("mysqlbinlog", folder, "");
         }
     }
 
