@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.hooks.DataCopy;
 import io.quorate.hooks.HookDefinition;
 import io.quorate.hooks.HookPoint;
+import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.Secret;
@@ -327,6 +328,26 @@ class CopyTest {
             sim.await(report);
 
             assertThat(tags(sim, "db3")).containsEntry(IncompleteData.TAG, IncompleteData.FILTERED);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,true", "MYSQL,false", "MARIADB,true", "MARIADB,false"})
+    void aRebuildReplacesADataErrorWithTheDonors(Flavor flavor, boolean hasDonorError) {
+        Simulation.run(sim -> {
+            start(sim, flavor);
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), DataErrors.TAG, "1032"));
+            CompletableFuture<OperationReport> report = beginRebuild(sim, ERASE);
+            awaitCopying(sim, "db3");
+            assertThat(tags(sim, "db3")).containsKey(DataErrors.TAG);
+            if (hasDonorError) {
+                sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataErrors.TAG, "1062"));
+            }
+
+            sim.await(report);
+
+            assertEndsAsReplica(sim, "db3", "db1");
+            assertThat(tags(sim, "db3").get(DataErrors.TAG)).isEqualTo(hasDonorError ? "1062" : null);
         });
     }
 

@@ -282,6 +282,7 @@ class OperatorJourneyIT {
         user.sees(cardSelector(replica2), "SQL stopped");
         runWithConfirmation(replica2, "skip-query");
         assertThat(replica2.replication().isRunning()).isTrue();
+        node.operator().command("untag/" + replica2.key().host() + "/" + replica2.port() + "?tag=data-error");
 
         replica2.execute("CREATE DATABASE injected");
         user.sees(cardSelector(replica2), "errant");
