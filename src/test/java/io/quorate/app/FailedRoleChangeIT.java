@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.operations.plan.Step;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,23 +165,17 @@ class FailedRoleChangeIT {
         restartCandidate(ServerDistribution.MYSQL_8_4);
     }
 
-    /** If the restart takes more than two seconds, the failover promotes another replica. */
     private static void restartCandidate(ServerDistribution version) {
         try (DurabilityFixture fixture = start(
                 version,
                 builder -> builder.with(DurabilityFixture.OPTIONS)
                         .primary(spec -> spec.with("read-only=OFF"))
-                        .replicas(3),
+                        .replicas(2),
                 Map.of())) {
             FailoverFixture cluster = fixture.cluster;
             SandboxServer candidate = cluster.server("replica1");
             cluster.operator().setPromotionRule(candidate.key(), "prefer");
-            fixture.allowLoadingPlugins();
-            fixture.awaitAsserted(
-                    "commits are acknowledged",
-                    () -> assertThat(fixture.record(cluster.primary()).count()).isOne());
-            fixture.awaitReadyForFailover();
-            fixture.awaitMoreRows();
+            awaitSteadyState(fixture);
             CompletableFuture<Boolean> restart = new CompletableFuture<>();
             candidate
                     .link()
@@ -190,7 +186,6 @@ class FailedRoleChangeIT {
                             () -> {
                                 candidate.kill();
                                 candidate.start();
-                                candidate.execute("SET GLOBAL log_output = 'TABLE'", "SET GLOBAL general_log = 1");
                                 restart.complete(true);
                             });
 
@@ -198,19 +193,21 @@ class FailedRoleChangeIT {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(restart).succeedsWithin(Duration.ofMinutes(1));
-            assertThat(candidate
-                            .queryOne("SELECT CONVERT(argument USING ascii) FROM mysql.general_log"
-                                    + " WHERE argument LIKE 'SET GLOBAL %read_only = 0%' OR argument LIKE 'SET GLOBAL rpl_semi_sync_master_enabled = 1'"
-                                    + " OR argument LIKE 'SET GLOBAL rpl_semi_sync_source_enabled = 1' LIMIT 1")
-                            .orElse(""))
+            // The reconciler would enable semi-sync later, so the order of the failover's own steps counts.
+            String semiSync = new Step.SetSemiSync(candidate.key(), Step.SetSemiSync.Side.SOURCE, true).describe();
+            String writable = new Step.SetReadOnly(
+                            candidate.key(), /* readOnly= */ false, /* superReadOnly= */ false, Step.STATEMENT_TIMEOUT)
+                    .describe();
+            assertThat(cluster.steps(recovery).stream()
+                            .flatMap(line -> Stream.of(semiSync, writable)
+                                    .filter(step -> line.startsWith(candidate.key() + ": " + step))))
                     .as(fixture::describe)
-                    .doesNotContain("read_only");
-            List<SandboxServer> successors =
-                    recovery.successor().map(cluster::server).stream().toList();
-            assertThat(successors).as(fixture::describe).hasSize(1).allMatch(LosslessSemiSync::isSourceEnabled);
-            assertThat(cluster.writableServers()).isEqualTo(successors);
+                    .containsExactly(semiSync, writable, semiSync, writable);
+            assertThat(recovery.successor()).as(fixture::describe).contains(candidate.key());
+            assertThat(LosslessSemiSync.isSourceEnabled(candidate)).isTrue();
+            assertThat(cluster.writableServers()).containsExactly(candidate);
             fixture.writers.close();
-            fixture.writers.assertAcknowledgedRowsAreOn(successors.get(0));
+            fixture.writers.assertAcknowledgedRowsAreOn(candidate);
         }
     }
 

@@ -68,6 +68,22 @@ class RestartedCandidateTest {
     }
 
     @Test
+    void aLosslessFailoverWaitsForItsCandidateToRestart() {
+        Simulation.run(sim -> {
+            start(sim, /* isManaged= */ true);
+            sim.faults().beforeStatement(RestartedCandidateTest::makesCandidateWritable, () -> {
+                sim.faults().kill("db2");
+                sim.faults().runAfter(Duration.ofSeconds(10), () -> sim.faults().endOutage("db2"));
+            });
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            assertSemiSyncCommit(sim, "db2");
+        });
+    }
+
+    @Test
     void aCandidateThatHasLostTransactionsIsNotPromoted() {
         Simulation.run(sim -> {
             start(sim, /* isManaged= */ false);

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.concurrent.Deadline;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -24,17 +25,23 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads a candidate again after a step that should make it writable has ended with an unknown effect. The candidate may
  * be writable, unchanged, or a new process that has lost its semi-sync settings and some transactions.
  *
  * @param topology the cluster before the promotion
+ * @param isWorthAwaiting whether to wait for a candidate that does not answer, and may be restarting
  */
-record CandidateRecheck(RecoveryContext context, Topology topology, Candidate candidate) {
+record CandidateRecheck(
+        RecoveryContext context, Topology topology, Candidate candidate, BooleanSupplier isWorthAwaiting) {
 
     /** Short, because the cluster may have no writable server meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** The server subtracts two times in whole seconds. */
     private static final Duration UPTIME_ERROR = Duration.ofSeconds(1);
@@ -48,11 +55,31 @@ record CandidateRecheck(RecoveryContext context, Topology topology, Candidate ca
             return Optional.empty();
         }
         try {
-            // Uses the connection of the steps, which then notices any further restart.
-            return plan(TimedQuery.run(context, candidate.key(), PROBE_TIMEOUT, ServerGateway::probe));
+            return plan(probe());
         } catch (ServerException | TimeoutException e) {
             context.record("cannot tell whether " + candidate.key() + " is writable: " + e.getMessage());
             return Optional.empty();
+        }
+    }
+
+    /** Uses the connection of the steps, which then notices any further restart. */
+    private Instance probe() throws ServerException, TimeoutException {
+        Deadline deadline = context.tasks().deadline(RESTART_TIMEOUT);
+        boolean isWaiting = false;
+        while (true) {
+            try {
+                return TimedQuery.run(context, candidate.key(), PROBE_TIMEOUT, ServerGateway::probe);
+            } catch (ServerException | TimeoutException e) {
+                if (deadline.isExpired() || context.mustStop() || !isWorthAwaiting.getAsBoolean()) {
+                    throw e;
+                }
+            }
+            if (!isWaiting) {
+                context.record("no other replica may be promoted; waiting up to " + RESTART_TIMEOUT.toSeconds()
+                        + " s for " + candidate.key() + " to answer");
+                isWaiting = true;
+            }
+            context.tasks().sleep(POLL_INTERVAL);
         }
     }
 

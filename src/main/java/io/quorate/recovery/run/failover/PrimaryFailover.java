@@ -462,7 +462,7 @@ public final class PrimaryFailover implements Procedure {
      */
     private PlanReport finishAfterUnknownEffect(Candidate candidate, PlanReport report) {
         state.progress.addParticipants(report);
-        return new CandidateRecheck(context, state.failure.topology(), candidate)
+        return new CandidateRecheck(context, state.failure.topology(), candidate, () -> isOnlyChoice(candidate))
                 .remainingSteps(report)
                 .filter(steps -> !oldPrimary.isReachable())
                 .map(context::run)
@@ -470,6 +470,15 @@ public final class PrimaryFailover implements Procedure {
                         || second.guardRejection().isPresent()
                         || CandidateSteps.mayBeWritable(second.abortingFailure().orElseThrow()))
                 .orElse(report);
+    }
+
+    /** Whether giving up the candidate would leave the cluster without a primary. */
+    private boolean isOnlyChoice(Candidate candidate) {
+        return !request.primaryMayBeRunning()
+                && state.measurement.positions().containsKey(candidate.key())
+                && planner.decide(state.failure, state.measurement.withFailure(candidate.key(), "it is unreachable"))
+                        instanceof Refusal
+                && !oldPrimary.isReachable();
     }
 
     // Repoint
