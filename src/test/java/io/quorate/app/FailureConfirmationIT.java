@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import java.time.Duration;
@@ -22,6 +23,11 @@ class FailureConfirmationIT {
     @Tag("long") // Also covered in the simulation by sim.cases.FailureConfirmationTest
     void aDeadPrimaryIsNotReplacedWhenAnOperatorHadStoppedAllReplicas(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
+            fixture.load().stop();
+            fixture.servers()
+                    .replicas()
+                    .forEach(replica ->
+                            SandboxTopology.awaitCaughtUp(replica, fixture.primary(), Duration.ofSeconds(60)));
             fixture.stopReplicas(fixture.servers().replicas());
 
             fixture.primary().kill();

@@ -28,6 +28,7 @@ class FailureConfirmationTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, REPLICAS);
             sim.start();
+            cluster.stopLoad();
             cluster.stopReplication(REPLICAS);
 
             sim.faults().kill("primary");
