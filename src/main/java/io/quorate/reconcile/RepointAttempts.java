@@ -178,8 +178,9 @@ final class RepointAttempts {
             backOff();
             return new RetryPlanner.Wait(targetKey.get() + " is unreachable");
         }
-        if (target.filter(this::wouldCreateCycle).isPresent()) {
-            return new RetryPlanner.GiveUp(targetKey.orElseThrow() + " now replicates from it");
+        Optional<RetryPlanner.Decision> cycle = target.flatMap(this::checkForCycle);
+        if (cycle.isPresent()) {
+            return cycle.get();
         }
         if (ClusterScope.isMultiSource(replica)) {
             Set<InstanceKey> sources = new HashSet<>(recovery.failure().replicas());
@@ -215,15 +216,25 @@ final class RepointAttempts {
     }
 
     /**
-     * Whether the target replicates from this replica, directly or indirectly. Repointing would then create a cycle.
+     * Empty if the target does not replicate from this replica, directly or indirectly. Otherwise repointing would create
+     * a cycle.
      */
-    private boolean wouldCreateCycle(Instance target) {
+    private Optional<RetryPlanner.Decision> checkForCycle(Instance target) {
         Set<InstanceKey> upstreamServers = new HashSet<>(Set.of(status.failed()));
         Optional<InstanceKey> nextSource = target.channel().map(ReplicationChannel::source);
         while (nextSource.isPresent() && !nextSource.get().isDetached() && upstreamServers.add(nextSource.get())) {
-            nextSource = probe(nextSource.get()).flatMap(Instance::channel).map(ReplicationChannel::source);
+            if (nextSource.get().equals(key)) {
+                return Optional.of(new RetryPlanner.GiveUp(target.key() + " now replicates from it"));
+            }
+            Optional<Instance> source = probe(nextSource.get());
+            if (source.isEmpty()) {
+                backOff();
+                return Optional.of(
+                        new RetryPlanner.Wait(nextSource.get() + ", a source of " + target.key() + ", is unreachable"));
+            }
+            nextSource = source.flatMap(Instance::channel).map(ReplicationChannel::source);
         }
-        return upstreamServers.contains(key);
+        return Optional.empty();
     }
 
     private Optional<Instance> probe(InstanceKey server) {

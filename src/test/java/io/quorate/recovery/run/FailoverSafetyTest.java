@@ -95,6 +95,23 @@ class FailoverSafetyTest {
     }
 
     @Test
+    void anOldErrorThatCannotBeCheckedConfirmsNothing() {
+        Incident incident = incident(TWO_REPLICAS);
+        for (String replica : List.of("db2", "db3")) {
+            incident.servers.server(replica).ioErrorAge = Optional.of(Duration.ofHours(1));
+            incident.servers.server(replica).failOn("start", ProbeFailure.Kind.REFUSED);
+        }
+
+        RecoveryRecord.Result result = result(incident.recover(RecoveryRequest.automatic(
+                Incident.UID,
+                incident.failure(),
+                Optional.of(RecoveryKind.PRIMARY),
+                Topologies.parse(TWO_REPLICAS, Instant.now()))));
+
+        assertThat(result.hasChangedNothing()).isTrue();
+    }
+
+    @Test
     void promotesBeforeTheStatementTimeoutIfAReplicasStatusQueryHangs() {
         Incident incident = incident(TWO_REPLICAS);
         incident.servers.server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);

@@ -50,8 +50,10 @@ final class ConnectionRecheck {
     /**
      * Forces a reconnect if no replica's error is recent enough. Returns the replica that then connected to the
      * primary, if any.
+     *
+     * @throws Aborted if no replica could be checked
      */
-    Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) {
+    Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) throws Aborted {
         RecoveryRequest request = context.request();
         Optional<Instant> refusedAt = request.topology()
                 .member(request.failure().key())
@@ -67,7 +69,7 @@ final class ConnectionRecheck {
         }
         List<Replica> replicas = replicasFailingToConnect(measurement);
         Instant lastHealthy = refusedAt.get().minus(PING_INTERVAL);
-        if (replicas.stream().anyMatch(replica -> hasFailedSince(replica, lastHealthy))) {
+        if (replicas.isEmpty() || replicas.stream().anyMatch(replica -> hasFailedSince(replica, lastHealthy))) {
             return Optional.empty();
         }
         // A reconnect stops the I/O thread, so commit the intent first. If this node then dies, the next leader
@@ -104,10 +106,10 @@ final class ConnectionRecheck {
      * Forces the replicas to reconnect, one after another, until an attempt gives a result. Returns that replica if it
      * connected.
      */
-    private Optional<InstanceKey> forceReconnects(List<Replica> replicas) {
+    private Optional<InstanceKey> forceReconnects(List<Replica> replicas) throws Aborted {
         for (Replica replica : replicas) {
             if (context.lease().rejectionReason().isPresent()) {
-                break;
+                return Optional.empty();
             }
             context.record(
                     "the connection error of " + replica.key() + " may predate the failure; forcing a reconnect");
@@ -116,7 +118,10 @@ final class ConnectionRecheck {
                 return isConnected.get() ? Optional.of(replica.key()) : Optional.empty();
             }
         }
-        return Optional.empty();
+        throw new Aborted(
+                Aborted.Undo.NOTHING,
+                "no replica could confirm that " + context.request().failure().key()
+                        + " is down now; no replica is promoted");
     }
 
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */

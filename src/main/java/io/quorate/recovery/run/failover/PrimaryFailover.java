@@ -161,8 +161,10 @@ public final class PrimaryFailover implements Procedure {
                 Blockages.findAndRecord(measurement.positions().values(), context));
         state.failure = state.failure.withReprobedPositions(
                 measurement.withBlockages(state.blockedReplicas).positions());
-        Optional<String> evidence =
-                tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intentWriter));
+        Optional<String> evidence = tasks.await(returnCheck);
+        if (evidence.isEmpty()) {
+            evidence = oldPrimary.recheckReplicas(measurement, intentWriter);
+        }
 
         Preparation preparation = planner.prepare(state.failure, measurement.failures());
         state.freeze = preparation instanceof Freeze plannedFreeze
