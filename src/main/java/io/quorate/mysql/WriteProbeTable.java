@@ -8,6 +8,10 @@ import java.util.stream.IntStream;
 /** The table of the write probe, and its statements. The probe logs nothing and leaves nothing behind. */
 public record WriteProbeTable(TableName name) {
 
+    /** Undoes a setting of {@link #growthSql}, with which {@code SHOW STATUS} would need disk space. */
+    public static final String RESET_SQL =
+            "SET @id = NULL /*!80002 , SESSION internal_tmp_mem_storage_engine = DEFAULT */";
+
     private static final String MARKER = "/* quorate write probe */";
     private static final int DIGITS = 14;
     private static final int GROWTH_ROWS = DIGITS * DIGITS * DIGITS;

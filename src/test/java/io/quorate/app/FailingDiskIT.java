@@ -129,7 +129,10 @@ class FailingDiskIT {
     void losesNothingIfTheDiskRecoversDuringTheFailover(ServerDistribution distribution, @TempDir Path folder) {
         HookGate gate = new HookGate(folder);
         try (FailingDisk disk = FailingDisk.start(
-                distribution, "primary", Fault.FULL_LOGS, Map.of("FencingProcesses", List.of(gate.command())))) {
+                distribution,
+                "primary",
+                Fault.FULL_LOGS,
+                Map.of("FencingProcesses", List.of(gate.command()), "HookTimeoutSeconds", 120))) {
             disk.fail();
             gate.awaitStarted();
 

@@ -84,11 +84,14 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     }
 
     private static boolean isStorageError(SQLException error) {
+        String message = String.valueOf(error.getMessage());
+        // The name of an internal temporary table, whose volume any client can fill.
+        if (message.contains("#sql")) {
+            return false;
+        }
         return DISK_FULL_ERRORS.contains(error.getErrorCode())
                 || (FILE_ERRORS.contains(error.getErrorCode())
-                        && STORAGE_CAUSE
-                                .matcher(String.valueOf(error.getMessage()))
-                                .find());
+                        && STORAGE_CAUSE.matcher(message).find());
     }
 
     private InstanceKey key() {
@@ -119,10 +122,12 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
         @Override
         public WriteCheckResult run(ServerConnection connection, Deadline deadline) throws SQLException {
-            List<List<Row>> state = connection.queryAll(List.of(
-                    "SELECT @@global.read_only AS read_only, SUBSTRING_INDEX(USER(), '@', 1) AS user",
-                    GrowthTestSchedule.COUNTERS_QUERY));
-            Row session = state.get(0).get(0);
+            Row session = connection
+                    .queryAll(List.of(
+                            WriteProbeTable.RESET_SQL,
+                            "SELECT @@global.read_only AS read_only, SUBSTRING_INDEX(USER(), '@', 1) AS user"))
+                    .get(1)
+                    .get(0);
             if (session.isReadOnly()) {
                 return result(Result.NOT_TRIED, key() + " is read-only");
             }
@@ -139,8 +144,9 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
             if (pendingWrite.isPresent()) {
                 return pendingWrite.get();
             }
+            List<Row> counters = GrowthTestSchedule.readCounters(connection);
             isWriting = true;
-            return write(connection, state.get(1))
+            return write(connection, counters)
                     .map(error -> result(
                             logSpace == BinaryLogSpace.MAY_BE_FULL ? Result.BINARY_LOG_FULL : Result.CANNOT_WRITE,
                             "Tables cannot grow: " + error.getMessage()))

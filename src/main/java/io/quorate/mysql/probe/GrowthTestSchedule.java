@@ -1,6 +1,8 @@
 package io.quorate.mysql.probe;
 
 import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrowthTestSchedule {
 
-    public static final String COUNTERS_QUERY = StatusCounters.QUERY;
-
     private static final Duration INTERVAL_IN_STALL = Duration.ofSeconds(10);
     /** Longer, because the counters of a healthy application can be suspicious all day. */
     private static final Duration INTERVAL_FOR_COUNTERS = Duration.ofSeconds(30);
@@ -22,6 +22,11 @@ public final class GrowthTestSchedule {
     private Instant lastTestAt = Instant.MIN;
     private boolean mayInsertsHaveFailed;
     private boolean hasPassed;
+
+    /** Empty after an error, because the query can need a temporary table on the disk that is full. */
+    public static List<Row> readCounters(Session session) throws SQLException {
+        return BlockageReader.queryIfAllowed(session, StatusCounters.QUERY);
+    }
 
     /**
      * Adds a reading of the counters, and tells whether to test now.
@@ -34,7 +39,8 @@ public final class GrowthTestSchedule {
         previousCounters = counters;
         // A full table is always logged, but only MySQL 8.0.22 and later show the time of the last entry.
         boolean isLogSilent = counters.lastLoggedAt() > 0 && increase.lastLoggedAt() == 0;
-        mayInsertsHaveFailed |= !isLogSilent && increase.failedInserts() * 2 > increase.inserts();
+        mayInsertsHaveFailed |=
+                counterRows.isEmpty() || (!isLogSilent && increase.failedInserts() * 2 > increase.inserts());
         Duration pause = isSuspected ? INTERVAL_IN_STALL : INTERVAL_FOR_COUNTERS;
         boolean isDue = !hasPassed || ((isSuspected || mayInsertsHaveFailed) && !now.isBefore(lastTestAt.plus(pause)));
         hasPassed = !isDue;
