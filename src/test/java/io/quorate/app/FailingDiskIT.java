@@ -10,6 +10,9 @@ import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -126,23 +129,27 @@ class FailingDiskIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
-    void losesNothingIfTheDiskRecoversDuringTheFailover(ServerDistribution distribution, @TempDir Path folder) {
+    void losesNothingIfTheDiskRecoversDuringTheFailover(ServerDistribution distribution, @TempDir Path folder)
+            throws SQLException {
         HookGate gate = new HookGate(folder);
+        // MariaDB 11.4 does not resume a write to its binary log when space is freed.
+        Fault fault = distribution.isMariaDb() ? Fault.FULL_DATA : Fault.FULL_LOGS;
         try (FailingDisk disk = FailingDisk.start(
-                distribution,
-                "primary",
-                Fault.FULL_LOGS,
-                Map.of("FencingProcesses", List.of(gate.command()), "HookTimeoutSeconds", 120))) {
+                        distribution, "primary", fault, Map.of("FencingProcesses", List.of(gate.command())));
+                Connection connection = disk.primary.connect();
+                Statement holder = connection.createStatement()) {
+            // The lock keeps the failover from setting read_only.
+            holder.execute("CREATE TABLE shop.stock (id INT)");
+            holder.execute("LOCK TABLES shop.stock WRITE");
             disk.fail();
             gate.awaitStarted();
 
             disk.repair();
-            // The server repeats a write to a full disk only once a minute.
-            FailoverFixture.awaitThat("a commit waits, or the clients are gone")
-                    .atMost(Duration.ofSeconds(90))
-                    .pollInterval(Duration.ofMillis(500))
-                    .until(() -> disk.fixture.writers.haveAllFailed()
-                            || DurabilityFixture.statusOf(disk.primary, "wait_sessions") > 0);
+            disk.fixture.awaitAsserted(
+                    "a commit waits, or offline_mode has disconnected the clients",
+                    () -> assertThat(disk.fixture.writers.haveAllFailed()
+                                    || DurabilityFixture.statusOf(disk.primary, "wait_sessions") > 0)
+                            .isTrue());
             gate.open();
 
             disk.assertOldPrimaryAcknowledgesNothingMore(disk.awaitSuccessor());

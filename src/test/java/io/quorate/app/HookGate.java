@@ -18,7 +18,7 @@ final class HookGate {
 
     /** The shell command to configure as the hook. */
     String command() {
-        return "touch " + startedFile + "; for i in $(seq 2400); do [ -e " + releaseFile
+        return "touch " + startedFile + "; for i in $(seq 600); do [ -e " + releaseFile
                 + " ] && exit 0; sleep 0.05; done; exit 1";
     }
 
