@@ -29,6 +29,30 @@ class DataErrorIT {
         assertSoundReplicaIsPromoted(ServerDistribution.MYSQL_8_4);
     }
 
+    /** A known issue: the replica should get the finding. Reverse the last assertion when it does. */
+    @Test
+    @Tag("long")
+    void expectedFailureAnErrorThatIsSkippedBetweenTwoProbesGoesUnseen() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_4, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
+            SandboxServer damaged = fixture.server("replica1");
+            fixture.node().restart(Map.of("InstancePollSeconds", 600));
+            fixture.awaitHealthy(fixture.primary(), 2);
+            updateAMissingRow(fixture, damaged);
+            awaitThat("the error")
+                    .until(() -> damaged.replication()
+                            .status("Last_SQL_Errno")
+                            .orElse("")
+                            .equals("1032"));
+            skipLastTransaction(fixture.primary(), damaged);
+            fixture.node().restart(Map.of("InstancePollSeconds", 1));
+            fixture.awaitHealthy(fixture.primary(), 2);
+            fixture.awaitProbeRounds(3);
+
+            assertThat(serversWithTheFinding(fixture)).isEmpty();
+        }
+    }
+
     private static void assertSoundReplicaIsPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
@@ -36,14 +60,7 @@ class DataErrorIT {
             SandboxServer damaged = fixture.server("replica1");
             SandboxServer sound = fixture.server("replica2");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
-            fixture.load().stop();
-            primary.execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)", "INSERT INTO app.ledger VALUES (1), (2)");
-            fixture.servers().awaitCaughtUp(TIMEOUT);
-            if (!distribution.isMariaDb()) {
-                damaged.execute("SET GLOBAL super_read_only = OFF");
-            }
-            damaged.execute("SET sql_log_bin = 0", "DELETE FROM app.ledger");
-            primary.execute("UPDATE app.ledger SET id = 3 WHERE id = 1");
+            updateAMissingRow(fixture, damaged);
             awaitThat("a probe shows the error")
                     .until(() -> fixture.member(damaged)
                                     .channel()
@@ -79,6 +96,18 @@ class DataErrorIT {
             awaitThat("the finding ends")
                     .until(() -> serversWithTheFinding(fixture).isEmpty());
         }
+    }
+
+    private static void updateAMissingRow(FailoverFixture fixture, SandboxServer damaged) {
+        SandboxServer primary = fixture.primary();
+        fixture.load().stop();
+        primary.execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)", "INSERT INTO app.ledger VALUES (1), (2)");
+        fixture.servers().awaitCaughtUp(TIMEOUT);
+        if (!damaged.distribution().isMariaDb()) {
+            damaged.execute("SET GLOBAL super_read_only = OFF");
+        }
+        damaged.execute("SET sql_log_bin = 0", "DELETE FROM app.ledger");
+        primary.execute("UPDATE app.ledger SET id = 3 WHERE id = 1");
     }
 
     private static void skipLastTransaction(SandboxServer primary, SandboxServer replica) {
