@@ -69,7 +69,7 @@
       **/soak/*IT.java, **/raft/actor/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
       **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,
       **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
-      **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java
+      **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java, **/HarmlessWorkloadsIT.java
     </test.heavy>
     <!-- Holds the data of the servers and nodes that integration tests start. -->
     <test.tmp>${java.io.tmpdir}</test.tmp>
