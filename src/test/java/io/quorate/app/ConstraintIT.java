@@ -266,6 +266,7 @@ class ConstraintIT {
             RecoveryRecord retry = last(fixture.recoveries());
             assertThat(retry.result().orElseThrow().loss())
                     .hasValueSatisfying(loss -> assertThat(loss.transactions()).isEqualTo(missingGtids.toLine()));
+            assertThat(retry.result().orElseThrow().isSuccessful()).isFalse();
             fixture.assertThatRecovery(retry).replicatesToAllReplicas();
         }
     }

@@ -162,7 +162,6 @@ class NoGtidIT {
             assertThat(recovery.result().orElseThrow().lostReplicas())
                     .as("%s", fixture.steps(recovery))
                     .isEmpty();
-            assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
             otherReplica.replication().start();
             fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()

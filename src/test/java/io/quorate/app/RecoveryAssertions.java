@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Chainable assertions about the servers and the record after a successful recovery. */
+/** Chainable assertions about the servers and the record after a recovery that has promoted a replica. */
 final class RecoveryAssertions {
 
     /** Row IDs above any that {@link WriteLoad} reaches. */
@@ -29,8 +29,10 @@ final class RecoveryAssertions {
     private final SandboxServer promotedServer;
 
     RecoveryAssertions(FailoverFixture fixture, RecoveryRecord recovery) {
+        // A commit that no replica received makes the recovery unsuccessful, but only if a probe happened to see it.
         assertThat(recovery.result())
-                .hasValueSatisfying(result -> assertThat(result.isSuccessful())
+                .hasValueSatisfying(result -> assertThat(
+                                result.isSuccessful() || result.loss().isPresent())
                         .as("%s", fixture.steps(recovery))
                         .isTrue());
         this.fixture = fixture;

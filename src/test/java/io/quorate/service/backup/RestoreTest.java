@@ -361,7 +361,13 @@ class RestoreTest {
 
         assertThat(restoredTags("db2"))
                 .containsOnlyKeys(
-                        "incomplete-data", "data-error", "reused-gtids", "copy-pending", "last-copy", "acknowledgers");
+                        "incomplete-data",
+                        "data-error",
+                        "reused-gtids",
+                        "copy-pending",
+                        "last-copy",
+                        "acknowledgers",
+                        "lost-commits");
         assertThat(report.warnings()).anyMatch(warning -> warning.contains("gtid-kept") && warning.contains("db2"));
     }
 

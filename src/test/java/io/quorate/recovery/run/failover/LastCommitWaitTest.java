@@ -54,7 +54,7 @@ class LastCommitWaitTest {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
                     .await(
                             new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()),
-                            /* hasPrimaryAnswered= */ false);
+                            /* hasStoppedWrites= */ false);
         }
     }
 }
