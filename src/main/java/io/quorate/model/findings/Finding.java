@@ -37,6 +37,8 @@ public record Finding(
     public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::isSilenced)
             .thenComparing(Finding::severity, Comparator.reverseOrder())
             .thenComparing(Finding::stopsWrites, Comparator.reverseOrder())
+            // A loss is over, while any other finding may describe harm that goes on.
+            .thenComparing(finding -> finding.is(FindingCode.COMMITS_LOST))
             .thenComparing(Finding::since)
             .thenComparing(Finding::id);
 
