@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /**
- * A fault that the node soak test injects; docs/internals/node-soak.md describes each one.
+ * A fault that the node soak test injects; see docs/internals/node-soak.md.
  * {@link NodeSoakCluster#endFaults} ends the faults that last for a period of time.
  */
 enum NodeFault {
@@ -40,17 +40,20 @@ enum NodeFault {
         cluster.nodesExcept(target.nodeNumber())
                 .forEach(peer -> cluster.network().reject(peer, target.nodeNumber()));
     }),
-    /** Gives the running node a new IP address. */
+    /** Gives the running node a new IP address, to which its host name then resolves. */
     NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.nodeNumber())),
-    /** Kills the node and starts it with the same disk at a new address. */
+    /** Kills the node without closing its connections, and starts it with its disk at a new address, like a pod. */
     MOVE(Scope.PROCESS, (cluster, target) -> cluster.restartAtNewAddress(target.nodeNumber())),
     PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.nodeNumber())),
+    /** As with {@link #CLOCK_FORWARD}, the wall clock stays wrong during the failover. */
     CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.nodeNumber(), Duration.ofHours(-2))),
     CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.shiftClock(target.nodeNumber(), Duration.ofHours(26))),
+    /** Fills the node's disk, and makes the clients write larger values. */
     FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.nodeNumber())),
     HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.nodeNumber())),
+    /** Kills the node and starts it with an empty disk. */
     WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.nodeNumber())),
-    /** Restarts the node from an earlier snapshot of its disk. */
+    /** Restarts the node from an earlier snapshot of its disk, which lacks at least ten acknowledged writes. */
     ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreDiskSnapshot(target.nodeNumber()));
 
     /** What a fault affects. The scope determines which faults can be combined. */
@@ -65,7 +68,7 @@ enum NodeFault {
         STORE
     }
 
-    /** The affected node, and its partner, which is the second node of a fault that affects a pair of nodes. */
+    /** The affected node, and its partner in a fault of two nodes, which is the node with the next number. */
     record Target(int nodeNumber, int partnerNumber) {}
 
     private final Scope scope;

@@ -8,12 +8,16 @@ import java.util.Set;
 enum Circumstance {
     /** One replica ignores the application's table, and sends no semi-sync acknowledgements. */
     FILTER(25),
-    /** One replica holds {@code FLUSH TABLES WITH READ LOCK}. */
+    /**
+     * One replica holds {@code FLUSH TABLES WITH READ LOCK} until the new primary commits a write. The lock is
+     * released sooner only if the failover needs that replica's transactions or acknowledgements.
+     */
     READ_LOCK(15),
-    /** One replica holds {@code LOCK INSTANCE FOR BACKUP}, or {@code BACKUP STAGE BLOCK_DDL} on MariaDB. */
+    /** As {@link #READ_LOCK}, with {@code LOCK INSTANCE FOR BACKUP}, or {@code BACKUP STAGE BLOCK_DDL} on MariaDB. */
     BACKUP_LOCK(18),
     /** One replica has logged a local {@code FLUSH PRIVILEGES}. */
     ERRANT_GTID(25),
+    /** Semi-sync with a timeout of an hour. */
     LOSSLESS_SEMI_SYNC(45),
     TWO_ACKNOWLEDGEMENTS(50),
     /** Semi-sync that falls back to asynchronous replication after the default ten seconds. */
@@ -34,21 +38,35 @@ enum Circumstance {
     PROXY(25),
     /** Before the fault, a second takeover promotes the original primary again. */
     TAKEOVER_AND_FAILBACK(30),
-    /** The most recently demoted primary is restored from an older backup and keeps its {@code server_id}. */
+    /**
+     * The most recently demoted primary is restored from an older backup and keeps its {@code server_id}. Quorate must
+     * refuse to rejoin that server. The soak then attaches it as a preferred replica, and Quorate must diagnose and
+     * tag it as incomplete.
+     */
     RESTORED_FROM_OLDER_COPY(25),
-    /** The target of the first takeover keeps its data and GTID position, but its binary logs are empty. */
+    /**
+     * The target of the first takeover keeps its data and GTID position, but its binary logs are empty. On MariaDB,
+     * Quorate may refuse to rejoin another server below it.
+     */
     RESET_BINARY_LOGS(25),
-    /** MariaDB: the application also writes in GTID domain 1, and domain 2 is idle. */
+    /**
+     * MariaDB: the application also writes in GTID domain 1, and domain 2 is idle. If a server replays the old
+     * transactions of domain 2, a row reverts to an earlier value.
+     */
     SEVERAL_DOMAINS(60),
     /** Every server purges its binary logs before the takeovers and before the fault. */
     PURGED_LOGS(25),
-    /** The most recently demoted primary still has the settings of a primary, stored with {@code SET PERSIST}. */
+    /**
+     * The most recently demoted primary still has the settings of a primary, stored with {@code SET PERSIST}.
+     * Readiness must report {@code read_only = OFF}. With lossless semi-sync, the server also restarts, and Quorate
+     * must disable its source-side semi-sync.
+     */
     PERSISTED_SETTINGS(35),
     /** The nodes are suspended until all I/O threads have given up on the dead primary. */
     EXHAUSTED_RETRIES(60),
     /** One replica restarts from a snapshot, as after a power loss. */
     REPLICA_POWER_LOSS(12),
-    /** One replica also replicates from the primary of another cluster. */
+    /** One replica also replicates from another cluster. That channel must keep its source and keep applying. */
     MULTI_SOURCE(30),
     /** See {@link SessionDefaults}. */
     UNUSUAL_GLOBALS(25);

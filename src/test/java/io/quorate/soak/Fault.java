@@ -42,6 +42,7 @@ enum Fault {
             SoakEnvironment.link(environment.primary()).stallOnly("quorate");
         }
     },
+    /** With lossless semi-sync, a failover is also correct. */
     PRIMARY_STALLS_BRIEFLY(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
@@ -146,7 +147,10 @@ enum Fault {
             primary.start();
         }
     },
-    /** The primary restarts without its last transactions. */
+    /**
+     * The primary restarts without its last transactions, and must never accept a write again. Quorate either replaces
+     * it, or diagnoses the loss and reports the cluster as not ready until the soak forces the failover.
+     */
     PRIMARY_POWER_LOSS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {

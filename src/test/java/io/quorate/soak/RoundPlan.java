@@ -80,7 +80,7 @@ record RoundPlan(
                 .toList();
         if (!incompatibleCircumstances.isEmpty()) {
             throw new IllegalArgumentException(incompatibleCircumstances + " cannot run on " + distribution + " in "
-                    + script + "; see docs/internals/soak.md");
+                    + script + "; see Circumstance.isCompatibleWith");
         }
         return plan;
     }

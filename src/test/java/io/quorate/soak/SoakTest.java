@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import io.quorate.soak.Soak.SoakPlan;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -67,13 +64,5 @@ class SoakTest {
         assertThatThrownBy(() -> Soak.run(TestServers.sandbox(), soakPlan(7, 1, 3), round -> {}, failure -> {}))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("0 of 3");
-    }
-
-    @Test
-    void everyFaultAndCircumstanceIsDocumented() throws IOException {
-        String page = Files.readString(Path.of("docs/internals/soak.md"));
-        assertThat(Circumstance.values())
-                .allSatisfy(constant -> assertThat(page).contains("`" + constant + "`"));
-        assertThat(Fault.values()).allSatisfy(constant -> assertThat(page).contains("`" + constant + "`"));
     }
 }
