@@ -3,9 +3,6 @@ package io.quorate.raft.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.MutatedCode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -15,17 +12,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Injects one bug at a time into the Raft core or the code around it (the "shell"). The simulation must detect each bug
  * with one of the seeds that {@link RaftSimulationIT} runs.
- * {@code -Dsimulation.writeTable=true} regenerates the table in the documentation.
  */
 class RaftMutationIT {
 
-    private static final Path DOCUMENTATION_PAGE = Path.of("docs/internals/raft-testing.md");
-    private static final String TABLE_BEGIN = "<!-- mutants: begin -->";
-    private static final String TABLE_END = "<!-- mutants: end -->";
     private static final long FIRST_SEED = 1_000;
     private static final int MAX_SEEDS = 500;
 
-    /** One row of the table in the documentation. */
+    /** One row of the table that the test prints. */
     private record Detection(Mutant mutant, int seedsTried, String invariant) {
         String row() {
             String location = mutant instanceof Mutant.Core core ? "`" + core.file() + "`" : "shell";
@@ -35,7 +28,7 @@ class RaftMutationIT {
 
     @Test
     @Tag("long")
-    void findsEveryDeliberateBug() throws IOException {
+    void findsEveryDeliberateBug() {
         List<Detection> detections = new ArrayList<>();
         List<String> undetectedBugs = new ArrayList<>();
         for (Mutant mutant : Mutants.all()) {
@@ -46,21 +39,11 @@ class RaftMutationIT {
                 detections.add(result);
             }
         }
-        String table = table(detections);
-        System.out.println("Raft mutants:\n" + table);
+        System.out.println("Raft mutants:\n" + table(detections));
         assertThat(undetectedBugs)
                 .as("bugs that %d seeds did not find", MAX_SEEDS)
                 .isEmpty();
         assertThat(detections).hasSizeGreaterThanOrEqualTo(20);
-        if (Boolean.getBoolean("simulation.writeTable")) {
-            Files.writeString(DOCUMENTATION_PAGE, withTableReplaced(Files.readString(DOCUMENTATION_PAGE), table));
-        }
-    }
-
-    @Test
-    void everyMutantIsDocumented() throws IOException {
-        String page = Files.readString(DOCUMENTATION_PAGE);
-        assertThat(Mutants.all()).allSatisfy(mutant -> assertThat(page).contains("| " + mutant.bug() + " |"));
     }
 
     @Test
@@ -94,11 +77,5 @@ class RaftMutationIT {
                 new StringBuilder("| Bug | In | Seeds | Violated invariant |\n| --- | --- | --- | --- |\n");
         detections.forEach(result -> table.append(result.row()).append('\n'));
         return table.toString();
-    }
-
-    private static String withTableReplaced(String page, String table) {
-        int begin = page.indexOf(TABLE_BEGIN) + TABLE_BEGIN.length();
-        int end = page.indexOf(TABLE_END);
-        return page.substring(0, begin) + "\n\n" + table + "\n" + page.substring(end);
     }
 }

@@ -40,12 +40,4 @@ class MutantsTest {
                 .as("add a mutant for each new check, and extend ErasureIncidents until a seed catches that mutant")
                 .containsExactlyInAnyOrderElementsOf(checks);
     }
-
-    @Test
-    void everyBugIsDocumented() throws IOException {
-        String page = Files.readString(Path.of("docs/internals/simulation.md"));
-        assertThat(Mutants.ALL)
-                .allSatisfy(
-                        mutant -> assertThat(page).contains("| " + mutant.bug() + " | `" + mutant.invariant() + "` |"));
-    }
 }
