@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
 /**
- * The invariants that the simulations check. The exemptions stated here are known limitations, documented under
- * {@code docs/reference/recovery}. A server is <em>impaired</em> while it is down, hung or cut off from a node, and
- * when a statement sent to it is lost or fails.
+ * The invariants that the simulations check. The checks have more exemptions than are stated here, and some are wider
+ * than the documented limitations; see docs/internals/simulation.md. A server is <em>impaired</em> while it is down,
+ * hung or cut off from a node, and when a statement sent to it is lost or fails.
  */
 public enum Invariant {
     /** No task, mailbox or timer throws, and no node logs an exception or records an internal error. */
