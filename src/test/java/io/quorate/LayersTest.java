@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class LayersTest {
 
     /** Shared base packages. All other layers except client, cli, jdbc and raft.core may import them. */
-    private static final Set<String> COMMON_PACKAGES = Set.of("model", "concurrent", "dns", "tls", "settings");
+    private static final Set<String> COMMON_PACKAGES =
+            Set.of("model", "concurrent", "dns", "tls", "settings", "config.hooks");
 
     /** Layers that wire the application together. They may import any layer. */
     private static final Set<String> WIRING_LAYERS = Set.of("app", "demo");
@@ -34,6 +35,8 @@ class LayersTest {
     /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = """
             settings: model
+            config.hooks: model
+            hooks: config
             mysql: connector
             journal: connector
             analysis:
@@ -52,9 +55,9 @@ class LayersTest {
             reconcile.plan: analysis operations.plan recovery.plan policy statemachine
             reconcile: reconcile.plan analysis operations.plan recovery.plan policy statemachine mysql operations recovery.run \
             readmodel log audit
-            supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
+            supervision: config analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
-            proxy: connector statemachine
+            proxy: config connector statemachine
             proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit mysql operations
             jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
             jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine hooks mysql operations \
@@ -63,7 +66,7 @@ class LayersTest {
             publishing: statemachine readmodel
             publishing.external: publishing config hooks kv log readmodel recovery.run statemachine
             api: jobs.plan analysis operations.plan recovery.plan policy statemachine readmodel log
-            service: analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing \
+            service: config analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing \
             jobs.plan proxy
             service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
             readmodel log statemachine publishing jobs proxy
@@ -71,7 +74,7 @@ class LayersTest {
             log statemachine
             findings: jobs.plan proxy service analysis operations.plan recovery.plan statemachine readmodel log
             timeline: service api statemachine readmodel
-            http: timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing \
+            http: config timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing \
             jobs.plan proxy
             metrics: proxy service analysis recovery.plan statemachine api readmodel log
             jmx: metrics service analysis recovery.plan statemachine api readmodel log
@@ -134,9 +137,6 @@ class LayersTest {
                 || target.equals("text")
                 || (target.equals("regex") && !Set.of("client", "cli", "jdbc").contains(layer))) {
             return true;
-        }
-        if (layer.equals("config")) {
-            return !WIRING_LAYERS.contains(target);
         }
         if (COMMON_PACKAGES.contains(target) && !COMMON_PACKAGES.contains(layer)) {
             return !Set.of("client", "cli", "jdbc", "raft.core").contains(layer);

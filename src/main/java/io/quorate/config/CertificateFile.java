@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.settings.AlertKeys;
 import io.quorate.settings.ProxyKeys;
 import java.nio.file.Path;

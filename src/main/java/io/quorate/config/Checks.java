@@ -7,23 +7,17 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Runs the validation rules that go beyond the type of a single value. Each violation is a separate finding. */
-final class Checks {
+public final class Checks {
 
     private static final List<BiConsumer<Configuration, Checks>> CHECK_GROUPS = List.of(
             DatabaseChecks::check,
             TimeChecks::check,
             RecoveryChecks::check,
-            PublishingChecks::check,
             AddressChecks::check,
             NodeChecks::check,
-            PeerChecks::check,
             AlertChecks::check,
-            ProxyChecks::check,
             HttpChecks::check,
-            UserChecks::check,
-            OidcChecks::check,
-            PatternChecks::check,
-            HookChecks::check);
+            PatternChecks::check);
 
     private final Configuration configuration;
     private final Findings findings;
@@ -33,9 +27,10 @@ final class Checks {
         this.findings = findings;
     }
 
-    static void check(Configuration configuration, Findings findings) {
+    static void check(Configuration configuration, FeatureRules features, Findings findings) {
         Checks checks = new Checks(configuration, findings);
         CHECK_GROUPS.forEach(group -> group.accept(configuration, checks));
+        features.checks().forEach(group -> group.accept(configuration, checks));
     }
 
     /**
@@ -44,14 +39,14 @@ final class Checks {
      * @param key the key to change
      * @param relatedKeys further keys that the message concerns
      */
-    void error(Key<?> key, String message, Key<?>... relatedKeys) {
+    public void error(Key<?> key, String message, Key<?>... relatedKeys) {
         if (hasNoEarlierError(key, relatedKeys)) {
             findings.error(locationOf(key, relatedKeys), key.name(), message);
         }
     }
 
     /** Reports a warning, unless one of the keys already has an error. */
-    void warn(Key<?> key, String message, Key<?>... relatedKeys) {
+    public void warn(Key<?> key, String message, Key<?>... relatedKeys) {
         if (hasNoEarlierError(key, relatedKeys)) {
             findings.warning(locationOf(key, relatedKeys), key.name(), message);
         }

@@ -21,7 +21,8 @@ public record ConfigEnvironment(
         Path workingDirectory,
         Path systemDirectory,
         Map<String, String> variables,
-        Function<String, CompletableFuture<List<InetAddress>>> resolver) {
+        Function<String, CompletableFuture<List<InetAddress>>> resolver,
+        FeatureRules features) {
 
     private static final Path ETC = Path.of("/etc");
 
@@ -30,8 +31,13 @@ public record ConfigEnvironment(
     }
 
     /** The environment of this process. */
-    public static ConfigEnvironment ofProcess() {
-        return new ConfigEnvironment(Path.of(""), ETC, System.getenv(), host -> new NameLookups().addresses(host));
+    public static ConfigEnvironment ofProcess(FeatureRules features) {
+        return new ConfigEnvironment(
+                Path.of(""), ETC, System.getenv(), host -> new NameLookups().addresses(host), features);
+    }
+
+    public ConfigEnvironment withSystemDirectory(Path directory) {
+        return new ConfigEnvironment(workingDirectory, directory, variables, resolver, features);
     }
 
     /** Resolves a path in a configuration. A path below {@code /etc} is looked up in the system directory first. */

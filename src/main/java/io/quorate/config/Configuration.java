@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.HookKeys;
 import io.quorate.settings.Key;

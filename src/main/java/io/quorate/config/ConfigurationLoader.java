@@ -56,7 +56,7 @@ public final class ConfigurationLoader {
      */
     LoadResult load(List<SourceFile> earlierOverlays, List<Path> files, List<SourceFile> newOverlays) {
         Findings findings = new Findings(files);
-        ValueReader reader = new ValueReader(new Substitution(environment), findings);
+        ValueReader reader = new ValueReader(environment, findings);
         ConfigMerger merger = new ConfigMerger(reader, findings);
         earlierOverlays.forEach(merger::add);
         boolean allFilesComplete = true;
@@ -74,7 +74,7 @@ public final class ConfigurationLoader {
                 .withSecretVariables(reader.secretVariables());
         if (allFilesComplete) {
             // The checks would report false conflicts if part of a file could not be read.
-            Checks.check(configuration, findings);
+            Checks.check(configuration, environment.features(), findings);
         }
         return new LoadResult(
                 findings.hasErrors() ? Optional.empty() : Optional.of(configuration), findings.sorted(), files);

@@ -1,7 +1,7 @@
 package io.quorate.config;
 
+import io.quorate.model.TableName;
 import io.quorate.model.jobs.DrillSchedule;
-import io.quorate.mysql.TableName;
 import io.quorate.settings.BackendKeys;
 import io.quorate.settings.DrillKeys;
 import io.quorate.settings.Key;

@@ -2,9 +2,9 @@ package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.config.Substitution.Rule;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookOptions;
-import io.quorate.hooks.OnFailure;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookOptions;
+import io.quorate.config.hooks.OnFailure;
 import io.quorate.model.Secret;
 import io.quorate.text.Suggestion;
 import java.net.URI;

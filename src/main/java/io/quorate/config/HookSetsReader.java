@@ -1,8 +1,8 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.text.Suggestion;
 import java.util.Arrays;
 import java.util.Collections;

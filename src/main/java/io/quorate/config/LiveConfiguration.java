@@ -22,17 +22,19 @@ public final class LiveConfiguration {
     /**
      * @param initialConfiguration the configuration loaded at start-up
      * @param fileLoader loads the files again
+     * @param environment is used for the extra files that a reload request names
      */
-    public LiveConfiguration(Configuration initialConfiguration, Supplier<LoadResult> fileLoader) {
+    public LiveConfiguration(
+            Configuration initialConfiguration, Supplier<LoadResult> fileLoader, ConfigEnvironment environment) {
         this.current = initialConfiguration;
         this.fileLoader = fileLoader;
-        this.overlays = new Overlays(new ConfigurationLoader(ConfigEnvironment.ofProcess()), initialConfiguration);
+        this.overlays = new Overlays(new ConfigurationLoader(environment), initialConfiguration);
     }
 
     /** A configuration that has no files and never changes. */
-    public static LiveConfiguration fixed(Configuration configuration) {
+    public static LiveConfiguration fixed(Configuration configuration, ConfigEnvironment environment) {
         return new LiveConfiguration(
-                configuration, () -> new LoadResult(Optional.of(configuration), List.of(), List.of()));
+                configuration, () -> new LoadResult(Optional.of(configuration), List.of(), List.of()), environment);
     }
 
     /** The configuration in effect. Keys that need a restart keep their start-up values. */

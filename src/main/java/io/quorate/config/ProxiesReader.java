@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.proxy.ProxyKind;
-import io.quorate.proxy.kinds.ProxyKinds;
 import io.quorate.regex.UserPattern;
 import io.quorate.text.Suggestion;
 import java.util.ArrayList;
@@ -28,6 +26,7 @@ final class ProxiesReader {
     private static final String EXACT_ALIAS = "alias=";
     private static final String ALIAS_PATTERN = "alias~=";
 
+    private final List<? extends ProxySyntax> kinds;
     private final Substitution substitution;
     private final Consumer<Set<String>> secretVariableCollector;
     private final Consumer<String> errors;
@@ -37,7 +36,12 @@ final class ProxiesReader {
      * @param secretVariableCollector receives the environment variables that passwords were read from
      * @param errors receives error messages, which omit the name of the key
      */
-    ProxiesReader(Substitution substitution, Consumer<Set<String>> secretVariableCollector, Consumer<String> errors) {
+    ProxiesReader(
+            List<? extends ProxySyntax> kinds,
+            Substitution substitution,
+            Consumer<Set<String>> secretVariableCollector,
+            Consumer<String> errors) {
+        this.kinds = kinds;
         this.substitution = substitution;
         this.secretVariableCollector = secretVariableCollector;
         this.errors = errors;
@@ -67,19 +71,19 @@ final class ProxiesReader {
                 return Optional.empty();
             }
             Optional<String> type = text("type");
-            Optional<ProxyKind> kind = ProxyKinds.ALL.stream()
+            Optional<? extends ProxySyntax> kind = kinds.stream()
                     .filter(candidate -> candidate.type().equalsIgnoreCase(type.orElse("")))
                     .findFirst();
             if (kind.isEmpty()) {
                 error("must be an object whose \"type\" is "
-                        + ProxyKinds.ALL.stream()
+                        + kinds.stream()
                                 .map(candidate -> '"' + candidate.type() + '"')
                                 .collect(Collectors.joining(" or ")));
             }
             return kind.map(this::definition);
         }
 
-        private ProxyDefinition definition(ProxyKind kind) {
+        private ProxyDefinition definition(ProxySyntax kind) {
             int earlierErrors = errorCount;
             node.fieldNames().forEachRemaining(field -> checkIsKnown(field, kind));
             if (!node.has("address")) {
@@ -108,7 +112,7 @@ final class ProxiesReader {
             return definition;
         }
 
-        private void checkIsKnown(String field, ProxyKind kind) {
+        private void checkIsKnown(String field, ProxySyntax kind) {
             List<String> knownFields = Stream.concat(COMMON_FIELDS.stream(), kind.optionNames().stream())
                     .toList();
             if (!knownFields.contains(field)) {

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.hooks.HookDefinition;
+import io.quorate.config.hooks.HookDefinition;
 import io.quorate.model.Secret;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.UserKeys;
@@ -32,7 +32,7 @@ public final class SecretSearch {
         SecretSearch secrets = new SecretSearch();
         Catalogue.keys().forEach(key -> secrets.search(config.get(key)));
         // The values of these two keys are plain text, from which secrets are made later.
-        secrets.search(CredentialSets.accounts(config));
+        secrets.search(CredentialSets.accounts(config, (user, password) -> password));
         secrets.texts.addAll(config.get(UserKeys.USERS).values());
         return secrets.texts;
     }

@@ -1,7 +1,7 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.hooks.HookDefinition;
+import io.quorate.config.hooks.HookDefinition;
 import io.quorate.model.Secret;
 import io.quorate.regex.UserPattern;
 import io.quorate.settings.Key;
@@ -32,11 +32,13 @@ final class ValueReader {
     private static final int MAX_EXCERPT_LENGTH = 80;
 
     private final Substitution substitution;
+    private final FeatureRules features;
     private final Findings findings;
     private final Set<String> secretVariables = new TreeSet<>();
 
-    ValueReader(Substitution substitution, Findings findings) {
-        this.substitution = substitution;
+    ValueReader(ConfigEnvironment environment, Findings findings) {
+        this.substitution = new Substitution(environment);
+        this.features = environment.features();
         this.findings = findings;
     }
 
@@ -214,7 +216,7 @@ final class ValueReader {
         }
 
         private Optional<Object> proxies(JsonNode node) {
-            return new ProxiesReader(substitution, secretVariables::addAll, this::error)
+            return new ProxiesReader(features.proxyKinds(), substitution, secretVariables::addAll, this::error)
                     .read(node)
                     .map(proxies -> proxies);
         }

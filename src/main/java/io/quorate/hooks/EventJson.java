@@ -3,6 +3,7 @@ package io.quorate.hooks;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.config.hooks.OnFailure;
 import io.quorate.model.InstanceKey;
 import java.util.List;
 

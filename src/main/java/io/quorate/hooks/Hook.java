@@ -1,5 +1,8 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookOptions;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.OnFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.List;

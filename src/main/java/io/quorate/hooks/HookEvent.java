@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.OnFailure;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;

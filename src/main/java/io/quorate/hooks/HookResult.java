@@ -1,5 +1,7 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.OnFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,8 @@
 package io.quorate.hooks;
 
-import io.quorate.hooks.HookPoint.AfterFailure;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint.AfterFailure;
+import io.quorate.config.hooks.OnFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

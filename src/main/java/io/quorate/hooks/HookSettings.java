@@ -1,5 +1,8 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.OnFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

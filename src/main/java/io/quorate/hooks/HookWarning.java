@@ -1,5 +1,7 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
+
 /**
  * A warning about a likely mistake in a hook. It is reported when the configuration is read, and does not prevent
  * startup.

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookDefinition;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class Redaction {
 
-    static final int MIN_LENGTH = 6;
+    private static final int MIN_LENGTH = HookDefinition.MIN_SECRET_LENGTH;
 
     private static final String MASK = "***";
 

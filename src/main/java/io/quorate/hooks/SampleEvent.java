@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext.Failure;
 import io.quorate.hooks.HookContext.ReplicationCluster;
 import io.quorate.hooks.HookContext.Role;

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.config.hooks.HookDefinition;
 import io.quorate.model.Secret;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,15 +44,8 @@ public final class WebhookTarget implements Hook.Action {
         return client;
     }
 
-    /** Returns only the scheme, host and port, because the path or query may contain a secret. */
-    static String redact(URI uri) {
-        String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-        boolean hasPathOrQuery = uri.getRawPath().length() > 1 || uri.getRawQuery() != null;
-        return uri.getScheme() + "://" + uri.getHost() + port + (hasPathOrQuery ? "/…" : "/");
-    }
-
     @Override
     public String toString() {
-        return "POST " + redact(uri);
+        return "POST " + HookDefinition.Webhook.redact(uri);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.TableName;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import io.quorate.model.TableName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

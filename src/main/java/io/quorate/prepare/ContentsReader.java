@@ -3,7 +3,7 @@ package io.quorate.prepare;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
-import io.quorate.mysql.TableName;
+import io.quorate.model.TableName;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;

@@ -19,7 +19,7 @@ public enum KeyType {
     /** {@link java.util.List} of {@link String}. */
     TEXTS("list of strings"),
     /**
-     * {@link java.util.List} of {@link io.quorate.hooks.HookDefinition}: shell commands with placeholders, or webhooks.
+     * {@link java.util.List} of {@link io.quorate.config.hooks.HookDefinition}: shell commands with placeholders, or webhooks.
      */
     COMMANDS("list of commands"),
     /** {@link java.util.List} of regular expressions, as text. */
@@ -31,7 +31,7 @@ public enum KeyType {
     /** {@link java.util.Map} from {@link String} to {@link String}, in the order of the file. */
     MAPPING("object"),
     /**
-     * {@link java.util.Map} of hook sets by name. Each set maps a {@link io.quorate.hooks.HookPoint} to a list of
+     * {@link java.util.Map} of hook sets by name. Each set maps a {@link io.quorate.config.hooks.HookPoint} to a list of
      * hooks, as in {@link #COMMANDS}.
      */
     HOOK_SETS("object of hook sets"),

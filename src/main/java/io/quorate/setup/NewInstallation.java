@@ -67,7 +67,7 @@ public record NewInstallation(
         requireUnused(folder);
         Path root = folder.root().toAbsolutePath().normalize();
         Path parent = Files.createDirectories(Objects.requireNonNull(root.getParent()));
-        SetupFolder draft = new SetupFolder(Files.createTempDirectory(parent, ".quorate-init"));
+        SetupFolder draft = folder.withRoot(Files.createTempDirectory(parent, ".quorate-init"));
         try {
             files(draft, root, now).write();
             nodes.forEach(node -> draft.requireValid(node.host()));
@@ -102,7 +102,7 @@ public record NewInstallation(
         files.put(folder.authorityKey(), CertificateAuthority.pem(authority.key()));
 
         String adminPassword = newPassword();
-        files.put(folder.adminEnvironment(), adminEnvironment(new SetupFolder(finalRoot), adminPassword));
+        files.put(folder.adminEnvironment(), adminEnvironment(folder.withRoot(finalRoot), adminPassword));
 
         Map<String, String> secrets = new LinkedHashMap<>();
         secrets.put("mysql-password", mysqlPassword.map(Secret::reveal).orElseGet(NewInstallation::newPassword));

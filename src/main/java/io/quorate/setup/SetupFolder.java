@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The layout of the folder that {@code quorate init} writes. A node's folder mirrors that node's {@code /etc}. */
-public record SetupFolder(Path root) {
+public record SetupFolder(Path root, ConfigEnvironment environment) {
 
     public static final String DEFAULT_NAME = "quorate-setup";
 
@@ -23,6 +23,10 @@ public record SetupFolder(Path root) {
     static final String AUTHORITY_CERTIFICATE = "ca.crt";
 
     private static final String CONFIGURATION = "quorate.conf.json";
+
+    SetupFolder withRoot(Path otherRoot) {
+        return new SetupFolder(otherRoot, environment);
+    }
 
     Path authorityCertificate() {
         return root.resolve(AUTHORITY_CERTIFICATE);
@@ -99,9 +103,6 @@ public record SetupFolder(Path root) {
 
     /** Loads the configuration as the node would after its folder has been copied to {@code /etc}. */
     public LoadResult load(String node) {
-        ConfigEnvironment process = ConfigEnvironment.ofProcess();
-        return new ConfigurationLoader(new ConfigEnvironment(
-                        process.workingDirectory(), node(node), process.variables(), process.resolver()))
-                .load(configuration(node));
+        return new ConfigurationLoader(environment.withSystemDirectory(node(node))).load(configuration(node));
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.Folders;
 import io.quorate.app.process.NodeMode;
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LiveConfiguration;
@@ -71,7 +71,7 @@ public final class LocalNode implements AutoCloseable {
     }
 
     private LoadResult loadConfiguration() {
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(configFile());
+        return new ConfigurationLoader(Features.configEnvironment()).load(configFile());
     }
 
     private Node start() throws IOException {
@@ -79,7 +79,9 @@ public final class LocalNode implements AutoCloseable {
         LoadResult result = loadConfiguration();
         Configuration configuration = result.configuration()
                 .orElseThrow(() -> new IllegalArgumentException(result.errors().toString()));
-        return Node.start(new LiveConfiguration(configuration, this::loadConfiguration), NodeMode.ALL);
+        return Node.start(
+                new LiveConfiguration(configuration, this::loadConfiguration, Features.configEnvironment()),
+                NodeMode.ALL);
     }
 
     /** Writes these settings to the configuration file. They take effect at the next reload or restart. */

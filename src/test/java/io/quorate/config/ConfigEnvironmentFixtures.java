@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.app.settings.Features;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,6 +17,7 @@ public final class ConfigEnvironmentFixtures {
                 workingDirectory,
                 systemDirectory,
                 variables,
-                host -> CompletableFuture.failedFuture(new UnknownHostException(host)));
+                host -> CompletableFuture.failedFuture(new UnknownHostException(host)),
+                Features.RULES);
     }
 }

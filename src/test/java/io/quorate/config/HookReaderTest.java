@@ -3,9 +3,9 @@ package io.quorate.config;
 import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
-import io.quorate.hooks.OnFailure;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.OnFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.settings.HookSettingsMapper;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.HookSettingsFixtures;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.settings.Features;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ class LiveConfigurationTest {
 
     LiveConfigurationTest(@TempDir Path directory) {
         files = new ConfigFiles(directory);
-        liveConfiguration = new LiveConfiguration(files.loadValid(configText), () -> files.loadText(configText));
+        liveConfiguration = new LiveConfiguration(
+                files.loadValid(configText), () -> files.loadText(configText), Features.configEnvironment());
         liveConfiguration.onChange(() -> changeCount++);
     }
 

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Finding.Severity;
 import io.quorate.settings.RaftKeys;
@@ -39,16 +40,22 @@ class NodeNamesTest {
     private Path folder;
 
     private ConfigEnvironment configEnvironment() {
-        return new ConfigEnvironment(folder, folder, Map.of(), host -> {
-            lookedUpHosts.add(host);
-            if (!addressesByHost.containsKey(host)) {
-                return CompletableFuture.failedFuture(new UnknownHostException(host));
-            }
-            return CompletableFuture.<List<InetAddress>>completedFuture(Stream.of(
-                            addressesByHost.get(host).split(" "))
-                    .map(literal -> new NodeAddress(literal, 0).ipLiteral().orElseThrow())
-                    .toList());
-        });
+        return new ConfigEnvironment(
+                folder,
+                folder,
+                Map.of(),
+                host -> {
+                    lookedUpHosts.add(host);
+                    if (!addressesByHost.containsKey(host)) {
+                        return CompletableFuture.failedFuture(new UnknownHostException(host));
+                    }
+                    return CompletableFuture.<List<InetAddress>>completedFuture(Stream.of(
+                                    addressesByHost.get(host).split(" "))
+                            .map(literal ->
+                                    new NodeAddress(literal, 0).ipLiteral().orElseThrow())
+                            .toList());
+                },
+                Features.RULES);
     }
 
     /** @param extraKeys additional JSON entries, with backticks in place of double quotes */

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.settings.Features;
 import io.quorate.settings.TopologyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,10 @@ class OverlaysTest {
 
     private LiveConfiguration loadLiveConfiguration(String json) {
         String mainFile = write("conf/main.json", json);
-        return new LiveConfiguration(files.load(mainFile).configuration().orElseThrow(), () -> files.load(mainFile));
+        return new LiveConfiguration(
+                files.load(mainFile).configuration().orElseThrow(),
+                () -> files.load(mainFile),
+                Features.configEnvironment());
     }
 
     private static String userAndSuperReadOnly(LiveConfiguration liveConfiguration) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.settings.HookSettingsMapper;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.RoleSwap;
 import io.quorate.model.InstanceKey;

@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.ProcessKeys;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookOptions;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.OnFailure;
 import io.quorate.hooks.HookSettings.ConfiguredSecrets;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.RecoveryRecord;

@@ -2,7 +2,8 @@ package io.quorate.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint.AfterFailure;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint.AfterFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

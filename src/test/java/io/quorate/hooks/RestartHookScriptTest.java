@@ -3,6 +3,7 @@ package io.quorate.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
 import java.nio.file.Files;

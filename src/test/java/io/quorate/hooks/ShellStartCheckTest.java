@@ -2,6 +2,7 @@ package io.quorate.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookPoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.hooks.HookPoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.app.Main;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
@@ -57,7 +58,7 @@ class SetupCommandsTest {
 
     @BeforeEach
     void nameFolder() {
-        folder = new SetupFolder(directory.resolve("it's set up"));
+        folder = new SetupFolder(directory.resolve("it's set up"), Features.configEnvironment());
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.DataCopy;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;

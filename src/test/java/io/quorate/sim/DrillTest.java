@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.DrillReportDocument;
 import io.quorate.api.v2.JobDocument;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.jobs.plan.drill.DrillResult;
 import io.quorate.jobs.plan.drill.DrillResult.Verdict;
 import io.quorate.model.AuditRecord;

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.ServerRestart;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;

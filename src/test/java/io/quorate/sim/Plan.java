@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.sim.server.Flavor;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.DataCopy;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
 import io.quorate.settings.HookKeys;
 import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;

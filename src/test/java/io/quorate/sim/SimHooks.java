@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
+import io.quorate.config.hooks.HookOptions;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.Hook;
 import io.quorate.hooks.HookCommand;
-import io.quorate.hooks.HookOptions;
 import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.recovery.run.RecoveryServices;

@@ -6,6 +6,7 @@ import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
 import io.quorate.app.settings.AuditSettingsMapper;
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.PeerSettingsMapper;
 import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.audit.Audit;
@@ -112,7 +113,7 @@ public final class SimNode {
                         task -> tasks.schedule(AuditTrail.BATCH_DELAY, task)));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 recoveryServices,
-                LiveConfiguration.fixed(configuration),
+                LiveConfiguration.fixed(configuration, Features.configEnvironment()),
                 readModel,
                 probers,
                 new SimScheduler(environment.loop(), tasks),

@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import static io.quorate.sim.ExtraFaults.TYPICAL_FAILOVER_STEPS;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.quorate.analysis.AnalysisSettings;
 import io.quorate.concurrent.ActorMailbox;
 import io.quorate.concurrent.Mailbox;
 import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;

@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.Features;
 import io.quorate.config.CheckConfig;
-import io.quorate.config.ConfigEnvironment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,7 +36,7 @@ public final class CheckConfigCommand implements Callable<Integer> {
     public Integer call() {
         List<Path> allFiles =
                 Stream.concat(configFiles.files().stream(), files.stream()).toList();
-        CheckConfig.Report report = CheckConfig.run(allFiles, ConfigEnvironment.ofProcess());
+        CheckConfig.Report report = CheckConfig.run(allFiles, Features.configEnvironment());
         spec.commandLine().getOut().print(report.text());
         spec.commandLine().getOut().flush();
         return report.exitCode();

@@ -1,6 +1,6 @@
 package io.quorate.app.command;
 
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.Finding;
@@ -38,7 +38,7 @@ public final class ConfigFiles {
 
     /** Reads the files again on each call. */
     LoadResult read() {
-        ConfigurationLoader loader = new ConfigurationLoader(ConfigEnvironment.ofProcess());
+        ConfigurationLoader loader = new ConfigurationLoader(Features.configEnvironment());
         return files.isEmpty() ? loader.loadDefaultFiles() : loader.load(files);
     }
 }

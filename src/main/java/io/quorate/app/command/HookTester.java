@@ -1,8 +1,8 @@
 package io.quorate.app.command;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.Hook;
 import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;

@@ -3,7 +3,7 @@ package io.quorate.app.command;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.SampleEvent;
 import io.quorate.model.InstanceKey;

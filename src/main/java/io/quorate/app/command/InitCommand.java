@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.Features;
 import io.quorate.config.FileErrors;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.ReceiverType;
@@ -94,7 +95,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, GeneralSecurityException {
-        SetupFolder folder = new SetupFolder(setup);
+        SetupFolder folder = new SetupFolder(setup, Features.configEnvironment());
         List<String> names = extraNames.stream().map(NodeName::host).toList();
         PrintWriter out = spec.commandLine().getOut();
         if (renews || addedNode.isPresent()) {

@@ -8,7 +8,7 @@ import io.quorate.app.node.Node;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.Folders;
 import io.quorate.app.process.NodeMode;
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
@@ -117,7 +117,7 @@ public final class KvCommand implements Callable<Integer> {
     }
 
     private static LoadResult load(List<Path> files) {
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(files);
+        return new ConfigurationLoader(Features.configEnvironment()).load(files);
     }
 
     private static Configuration requireValid(LoadResult result) {

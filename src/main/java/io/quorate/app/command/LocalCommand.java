@@ -1,10 +1,10 @@
 package io.quorate.app.command;
 
 import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.HttpSettingsMapper;
 import io.quorate.cli.LegacyCommandLine;
 import io.quorate.client.ServerKey;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
@@ -41,7 +41,7 @@ public final class LocalCommand {
         } catch (IllegalArgumentException e) {
             return refuse(String.valueOf(e.getMessage()), err);
         }
-        ConfigurationLoader loader = new ConfigurationLoader(ConfigEnvironment.ofProcess());
+        ConfigurationLoader loader = new ConfigurationLoader(Features.configEnvironment());
         LoadResult result = commandLine.configFiles().isEmpty()
                 ? loader.loadDefaultFiles()
                 : loader.load(commandLine.configFiles().stream().map(Path::of).toList());

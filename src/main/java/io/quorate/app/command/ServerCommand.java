@@ -4,9 +4,9 @@ import io.quorate.app.log.AbandonedStoreCheck;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.app.warmup.WarmUpSchedule;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.Finding;
 import io.quorate.config.LiveConfiguration;
@@ -71,7 +71,7 @@ public final class ServerCommand implements Callable<Integer> {
                 .forEach(spec.commandLine().getErr()::println);
         if (!printAndCheckFindings(UsabilityChecks.of(configuration.get(), Path.of("")))
                 || !printAndCheckFindings(
-                        NodeNames.checkAtStartup(configuration.get(), ConfigEnvironment.ofProcess()))) {
+                        NodeNames.checkAtStartup(configuration.get(), Features.configEnvironment()))) {
             return 1;
         }
         ListenerCheck.requireFree(configuration.get());
@@ -87,7 +87,8 @@ public final class ServerCommand implements Callable<Integer> {
         }
         Configuration current = initial;
         while (true) {
-            LiveConfiguration liveConfiguration = new LiveConfiguration(current, this::rereadConfiguration);
+            LiveConfiguration liveConfiguration =
+                    new LiveConfiguration(current, this::rereadConfiguration, Features.configEnvironment());
             Node node = Node.start(liveConfiguration, NodeMode.ALL);
             NodeProcess process = NodeProcess.install(node, () -> {});
             Signals.on("HUP", node::reload);

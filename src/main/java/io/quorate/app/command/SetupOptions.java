@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.LoadResult;
 import io.quorate.setup.SetupFolder;
@@ -25,8 +26,9 @@ final class SetupOptions {
     /** Empty if the command reads configuration files instead. */
     Optional<SetupFolder> folder() {
         if (configFiles.files().isEmpty()) {
-            return setup.map(SetupFolder::new)
-                    .or(() -> Optional.of(new SetupFolder(Path.of(SetupFolder.DEFAULT_NAME)))
+            return setup.map(root -> new SetupFolder(root, Features.configEnvironment()))
+                    .or(() -> Optional.of(
+                                    new SetupFolder(Path.of(SetupFolder.DEFAULT_NAME), Features.configEnvironment()))
                             .filter(SetupFolder::exists));
         }
         if (setup.isPresent()) {

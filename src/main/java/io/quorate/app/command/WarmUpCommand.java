@@ -2,8 +2,8 @@ package io.quorate.app.command;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.TemporaryFolder;
+import io.quorate.app.settings.Features;
 import io.quorate.app.warmup.FailoverWarmUp;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
@@ -84,7 +84,7 @@ public final class WarmUpCommand implements Callable<Integer> {
                  "RaftEnabled": true, "RaftDataDir": "%s", "RaftBind": "%s", "RaftNodes": ["%s"]}
                 """.formatted(
                 folder.resolve("quorate.db"), folder.resolve("raft"), raftAddress, String.join("\", \"", raftNodes)));
-        LoadResult result = new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(file);
+        LoadResult result = new ConfigurationLoader(Features.configEnvironment()).load(file);
         return result.configuration()
                 .orElseThrow(() -> new IllegalStateException(result.errors().toString()));
     }

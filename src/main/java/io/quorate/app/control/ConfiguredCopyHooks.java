@@ -2,9 +2,9 @@ package io.quorate.app.control;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.DataCopy;
 import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.provision.ErasePermit;
 import io.quorate.operations.plan.provision.Provisioning;

@@ -2,7 +2,7 @@ package io.quorate.app.control;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.jobs.rolling.RestartHooks;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.quorate.app.control;
 
 import io.quorate.config.LiveConfiguration;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.RoleSwap;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;

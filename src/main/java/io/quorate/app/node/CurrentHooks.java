@@ -1,7 +1,7 @@
 package io.quorate.app.node;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.recovery.run.RecoveryServices;

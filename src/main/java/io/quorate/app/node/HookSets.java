@@ -2,8 +2,8 @@ package io.quorate.app.node;
 
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;

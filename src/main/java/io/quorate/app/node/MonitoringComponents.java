@@ -135,7 +135,7 @@ public final class MonitoringComponents {
                 new PolicyAccounts(
                         liveConfiguration.derive(c -> new Accounts.Account(
                                 c.get(TopologyKeys.MYSQL_TOPOLOGY_USER), c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD))),
-                        liveConfiguration.derive(CredentialSets::accounts),
+                        liveConfiguration.derive(current -> CredentialSets.accounts(current, Accounts.Account::new)),
                         policies,
                         readModel),
                 () -> log.state().metadata().hostnameOverrides(),

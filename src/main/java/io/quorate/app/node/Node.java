@@ -9,6 +9,7 @@ import io.quorate.app.process.LogLevel;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.SyslogAppender;
 import io.quorate.app.settings.DispatcherSettingsMapper;
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
@@ -49,7 +50,7 @@ public final class Node implements AutoCloseable {
     }
 
     public static Node start(Configuration configuration, NodeMode mode) {
-        return start(LiveConfiguration.fixed(configuration), mode);
+        return start(LiveConfiguration.fixed(configuration, Features.configEnvironment()), mode);
     }
 
     public static Node start(LiveConfiguration liveConfiguration, NodeMode mode) {

@@ -1,8 +1,8 @@
 package io.quorate.app.node;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookEvent;
 import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.metrics.Samples;

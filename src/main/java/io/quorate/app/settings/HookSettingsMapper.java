@@ -2,8 +2,8 @@ package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.SecretSearch;
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.settings.HookKeys;
 import io.quorate.tls.TlsContexts;

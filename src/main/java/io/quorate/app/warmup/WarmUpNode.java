@@ -13,6 +13,7 @@ import io.quorate.app.node.MonitoringComponents;
 import io.quorate.app.process.LogSuppressionFilter;
 import io.quorate.app.process.ProcessClock;
 import io.quorate.app.process.Version;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.WarmUpConfiguration;
@@ -118,7 +119,7 @@ final class WarmUpNode implements AutoCloseable {
     private Behavior<Boolean> startMonitoring(ActorContext<Boolean> guardian) {
         MonitoringComponents monitoringComponents = new MonitoringComponents(
                 guardian,
-                LiveConfiguration.fixed(configuration),
+                LiveConfiguration.fixed(configuration, Features.configEnvironment()),
                 provider,
                 provider.log(),
                 readModel,

@@ -2,8 +2,8 @@ package io.quorate.jobs.rolling;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.ServerRestart;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.rolling.RollingOptions;

@@ -1,8 +1,8 @@
 package io.quorate.mysql.jdbc;
 
 import io.quorate.model.Grant;
+import io.quorate.model.TableName;
 import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.TableName;
 import io.quorate.mysql.connection.ConnectionGuard;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;

@@ -1,4 +1,4 @@
-/** The list of supported kinds of proxy. */
+/** The list of supported kinds of proxy, and the check of their configuration. */
 @NullMarked
 package io.quorate.proxy.kinds;
 

@@ -2,8 +2,8 @@ package io.quorate.recovery.run;
 
 import io.quorate.audit.Audit;
 import io.quorate.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.log.ReplicatedLog;

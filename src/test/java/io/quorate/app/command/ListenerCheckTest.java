@@ -3,7 +3,7 @@ package io.quorate.app.command;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class ListenerCheckTest {
     private Configuration configuration(String jsonMembers) throws IOException {
         Path baseFile = Files.writeString(folder.resolve("a.json"), "{\"ListenAddress\": \"127.0.0.1:0\"}");
         Path file = Files.writeString(folder.resolve("b.json"), "{" + jsonMembers + "}");
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        return new ConfigurationLoader(Features.configEnvironment())
                 .load(List.of(baseFile, file))
                 .configuration()
                 .orElseThrow();

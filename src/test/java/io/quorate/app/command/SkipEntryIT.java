@@ -6,9 +6,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.app.settings.Features;
 import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.app.settings.RaftSettingsMapper;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.log.RaftLog;
@@ -71,7 +71,7 @@ class SkipEntryIT {
                                 folder.toString(),
                                 "RaftBind",
                                 "127.0.0.1:" + FreePort.allocate()));
-        configuration = new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        configuration = new ConfigurationLoader(Features.configEnvironment())
                 .load(configurationFile)
                 .configuration()
                 .orElseThrow();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.Finding;
@@ -124,7 +124,7 @@ class AbandonedStoreCheckIT {
         settings.put("RaftEnabled", mode.logMode.equals("raft"));
         Path file = folder.resolve("quorate.conf.json");
         new ObjectMapper().writeValue(file.toFile(), settings);
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        return new ConfigurationLoader(Features.configEnvironment())
                 .load(file)
                 .configuration()
                 .orElseThrow();

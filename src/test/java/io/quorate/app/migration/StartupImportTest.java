@@ -3,7 +3,7 @@ package io.quorate.app.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.log.LogUnavailable;
@@ -42,7 +42,7 @@ class StartupImportTest {
         settings.putAll(overrides);
         Path file = folder.resolve("conf.json");
         new ObjectMapper().writeValue(file.toFile(), settings);
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        return new ConfigurationLoader(Features.configEnvironment())
                 .load(file)
                 .configuration()
                 .orElseThrow();

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.http.SampleUsers;
@@ -83,7 +83,7 @@ class ReleasedStoresTest {
 
         // Auditing is off, because the audit record of the write below would change the state at an unpredictable time.
         Path noAuditConfigFile = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
-        Configuration configuration = new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        Configuration configuration = new ConfigurationLoader(Features.configEnvironment())
                 .load(List.of(store.configure(folder, backend), noAuditConfigFile))
                 .configuration()
                 .orElseThrow();

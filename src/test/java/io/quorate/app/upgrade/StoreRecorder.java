@@ -113,7 +113,13 @@ public final class StoreRecorder {
     private Object load(Path configurationFile) throws ReflectiveOperationException {
         // The class of the constructor's parameter has another name in older builds.
         Constructor<?> newLoader = releasedClass("config.ConfigurationLoader").getConstructors()[0];
-        Object loader = newLoader.newInstance(invoke(newLoader.getParameterTypes()[0], "ofProcess"));
+        Object environment;
+        try {
+            environment = invoke(releasedClass("app.settings.Features"), "configEnvironment");
+        } catch (ClassNotFoundException olderBuild) {
+            environment = invoke(newLoader.getParameterTypes()[0], "ofProcess");
+        }
+        Object loader = newLoader.newInstance(environment);
         return invoke(invoke(invoke(loader, "load", configurationFile), "configuration"), "orElseThrow");
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.command.InitCommand;
 import io.quorate.app.command.PrepareCommand;
 import io.quorate.app.node.Node;
+import io.quorate.app.settings.Features;
 import io.quorate.client.ClientSettings;
 import io.quorate.client.Credentials;
 import io.quorate.client.FindingsReport;
@@ -61,7 +62,7 @@ final class InitializedCluster implements AutoCloseable {
         for (int i = 0; i < 3; i++) {
             servers.add(TestServers.sandbox(distribution).start(ServerSpec.stock(distribution)));
         }
-        SetupFolder setup = new SetupFolder(folder.resolve("setup"));
+        SetupFolder setup = new SetupFolder(folder.resolve("setup"), Features.configEnvironment());
         run(new InitCommand(), 0, Stream.of(HOST, "--setup=" + setup.root()));
         prepare(setup, 3);
         for (SandboxServer server : servers) {
@@ -128,9 +129,9 @@ final class InitializedCluster implements AutoCloseable {
                                 folder.resolve("raft").toString(),
                                 "SQLite3DataFile",
                                 folder.resolve("quorate.db").toString()));
-        ConfigEnvironment process = ConfigEnvironment.ofProcess();
-        LoadResult result = new ConfigurationLoader(
-                        new ConfigEnvironment(folder, setup.node(HOST), process.variables(), process.resolver()))
+        ConfigEnvironment process = Features.configEnvironment();
+        LoadResult result = new ConfigurationLoader(new ConfigEnvironment(
+                        folder, setup.node(HOST), process.variables(), process.resolver(), Features.RULES))
                 .load(List.of(setup.node(HOST).resolve("quorate.conf.json"), overrides));
         return result.configuration().orElseThrow(() -> new AssertionError(result.errors()));
     }

@@ -4,7 +4,7 @@ import static io.quorate.readmodel.SampleServers.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.config.ConfigEnvironment;
+import io.quorate.app.settings.Features;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.log.FakeNodeCluster;
@@ -31,7 +31,7 @@ class PrimaryPublisherTest {
 
     private Configuration configuration() throws IOException {
         Path file = Files.writeString(folder.resolve("quorate.conf.json"), "{}");
-        return new ConfigurationLoader(ConfigEnvironment.ofProcess())
+        return new ConfigurationLoader(Features.configEnvironment())
                 .load(file)
                 .configuration()
                 .orElseThrow();

@@ -2,7 +2,7 @@ package io.quorate.recovery.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryChange.RecordIntent;

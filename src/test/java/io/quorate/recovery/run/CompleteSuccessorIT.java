@@ -3,7 +3,7 @@ package io.quorate.recovery.run;
 import static io.quorate.recovery.run.RealRecovery.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;

@@ -5,9 +5,9 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
 import io.quorate.concurrent.ThreadTasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;

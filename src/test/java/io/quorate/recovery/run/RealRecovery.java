@@ -6,7 +6,7 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
 import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterFilter;

@@ -2,7 +2,7 @@ package io.quorate.recovery.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;

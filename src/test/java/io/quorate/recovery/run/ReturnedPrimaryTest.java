@@ -4,7 +4,7 @@ import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.Blockage;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;

@@ -7,7 +7,7 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Member;

@@ -2,7 +2,7 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.sim.Faults.Outage;

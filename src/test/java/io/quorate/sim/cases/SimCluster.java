@@ -3,7 +3,7 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.Diagnosis;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.Downtime;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;

@@ -2,11 +2,11 @@ package io.quorate.sim.server;
 
 import io.quorate.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.TableName;
 import io.quorate.mysql.CanaryConnection;
 import io.quorate.mysql.IdentityReader;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.TableName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

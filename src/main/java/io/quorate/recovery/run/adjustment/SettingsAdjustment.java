@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.adjustment;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;

@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.control;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookValues;
 import io.quorate.hooks.RoleSwap;
 import io.quorate.model.InstanceKey;

@@ -2,8 +2,8 @@ package io.quorate.recovery.run.control;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.model.RecoveryKind;

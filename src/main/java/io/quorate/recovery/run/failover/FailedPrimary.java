@@ -2,8 +2,8 @@ package io.quorate.recovery.run.failover;
 
 import io.quorate.analysis.StallPolicy;
 import io.quorate.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookPoint;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;

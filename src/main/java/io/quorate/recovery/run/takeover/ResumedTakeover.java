@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.takeover;
 
 import io.quorate.concurrent.Deadline;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;

@@ -3,7 +3,7 @@ package io.quorate.recovery.run.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;

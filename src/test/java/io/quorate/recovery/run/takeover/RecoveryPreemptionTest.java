@@ -5,7 +5,7 @@ import static io.quorate.recovery.run.takeover.TakeoverFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.Tasks;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;

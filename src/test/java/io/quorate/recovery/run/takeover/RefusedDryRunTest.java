@@ -4,7 +4,7 @@ import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.run.takeover.TakeoverFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;

@@ -2,8 +2,8 @@ package io.quorate.recovery.run.takeover;
 
 import io.quorate.concurrent.Tasks;
 import io.quorate.concurrent.ThreadTasks;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.HookSettingsFixtures;

@@ -6,7 +6,7 @@ import static io.quorate.recovery.run.takeover.TakeoverFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookPoint;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.BusyClient;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.ProbeFailure;

@@ -1,9 +1,9 @@
-package io.quorate.config;
+package io.quorate.hooks;
 
-import io.quorate.hooks.HookDefinition;
-import io.quorate.hooks.HookPoint;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.Placeholder;
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.HookKeys;
 import io.quorate.settings.Key;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * in shell commands, so a word in braces is an error only if it closely resembles a placeholder. For webhooks, this
  * class also reports headers that are sent without TLS, and unreadable CA files.
  */
-final class HookChecks {
+public final class HookChecks {
 
     private static final List<String> PLACEHOLDERS = Arrays.stream(Placeholder.values())
             .flatMap(placeholder -> placeholder.names().stream())
@@ -35,7 +35,7 @@ final class HookChecks {
 
     private HookChecks() {}
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         for (HookPoint point : HookPoint.values()) {
             check(point, config.hooks(point), new Reporter(checks, Catalogue.get(point.key()), ""));
         }

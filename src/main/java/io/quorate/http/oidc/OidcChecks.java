@@ -1,5 +1,7 @@
-package io.quorate.config;
+package io.quorate.http.oidc;
 
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
 import io.quorate.http.OidcSettings;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.Key;
@@ -11,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks the settings of single sign-on. The provider is not contacted, so a node starts while the provider is down. */
-final class OidcChecks {
+public final class OidcChecks {
 
     private OidcChecks() {}
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         if (config.get(OidcKeys.ISSUER).isEmpty()) {
             if (!config.get(OidcKeys.CLIENT_ID).isEmpty()) {
                 checks.warn(OidcKeys.CLIENT_ID, "OIDCClientID has no effect; set OIDCIssuer to enable single sign-on");

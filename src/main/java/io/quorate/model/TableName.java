@@ -1,4 +1,4 @@
-package io.quorate.mysql;
+package io.quorate.model;
 
 import java.util.Optional;
 import java.util.regex.Matcher;

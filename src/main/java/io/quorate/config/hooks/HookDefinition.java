@@ -1,4 +1,4 @@
-package io.quorate.hooks;
+package io.quorate.config.hooks;
 
 import io.quorate.model.Secret;
 import java.net.URI;
@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** One hook as written in the configuration. */
 public sealed interface HookDefinition {
+
+    /** A shorter text also occurs by chance in the output of a hook. */
+    int MIN_SECRET_LENGTH = 6;
 
     HookOptions options();
 
@@ -53,13 +56,20 @@ public sealed interface HookDefinition {
             return Stream.concat(
                             headers.values().stream().map(Secret::reveal),
                             Stream.of(uri.getRawUserInfo(), uri.getRawQuery(), uri.getRawPath()))
-                    .filter(text -> text != null && text.length() >= Redaction.MIN_LENGTH)
+                    .filter(text -> text != null && text.length() >= MIN_SECRET_LENGTH)
                     .toList();
+        }
+
+        /** Returns only the scheme, host and port, because the path or query may contain a secret. */
+        public static String redact(URI uri) {
+            String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
+            boolean hasPathOrQuery = uri.getRawPath().length() > 1 || uri.getRawQuery() != null;
+            return uri.getScheme() + "://" + uri.getHost() + port + (hasPathOrQuery ? "/…" : "/");
         }
 
         @Override
         public String toString() {
-            return "POST " + WebhookTarget.redact(uri);
+            return "POST " + redact(uri);
         }
     }
 }

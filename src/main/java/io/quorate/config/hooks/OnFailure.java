@@ -1,4 +1,4 @@
-package io.quorate.hooks;
+package io.quorate.config.hooks;
 
 import java.util.Arrays;
 import java.util.Locale;
@@ -23,7 +23,7 @@ public enum OnFailure {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static OnFailure defaultAt(HookPoint point) {
+    public static OnFailure defaultAt(HookPoint point) {
         return point.canVeto() ? VETO : FAIL;
     }
 }

@@ -1,8 +1,9 @@
-package io.quorate.config;
+package io.quorate.service.users;
 
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
 import io.quorate.model.users.Grant;
 import io.quorate.model.users.UserDirectory;
-import io.quorate.service.users.PasswordHashes;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.OidcKeys;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Checks the settings of named users. A configuration with which a user or a node could never sign in is an error. */
-final class UserChecks {
+public final class UserChecks {
 
     private static final int MIN_SESSION_SECRET_LENGTH = 32;
 
@@ -32,7 +33,7 @@ final class UserChecks {
         this.hasProvider = !config.get(OidcKeys.ISSUER).isEmpty();
     }
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         UserChecks userChecks = new UserChecks(config, checks);
         if (config.get(HttpSecurityKeys.AUTHENTICATION_METHOD).equals("users")) {
             userChecks.checkSessionSecret();

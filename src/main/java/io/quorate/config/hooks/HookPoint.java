@@ -1,4 +1,4 @@
-package io.quorate.hooks;
+package io.quorate.config.hooks;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -11,7 +11,7 @@ public enum HookPoint {
     PRE_FAILOVER("PreFailoverProcesses", true),
     /** Runs when the successor of a dead primary has been chosen, just before the successor's replication is reset. */
     FENCING("FencingProcesses", true),
-    /** Runs after a replica and its source swap roles, and receives only those two servers; see {@link RoleSwap}. */
+    /** Runs after a replica and its source swap roles, and receives only those two servers; see {@code RoleSwap}. */
     POST_TAKE_PRIMARY("PostTakeMasterProcesses", false),
     POST_PRIMARY_FAILOVER("PostMasterFailoverProcesses", false),
     POST_INTERMEDIATE_FAILOVER("PostIntermediateMasterFailoverProcesses", false),
@@ -20,9 +20,9 @@ public enum HookPoint {
     /** After every recovery without a successor. */
     POST_UNSUCCESSFUL_FAILOVER("PostUnsuccessfulFailoverProcesses", false),
     POST_GRACEFUL_TAKEOVER("PostGracefulTakeoverProcesses", false),
-    /** Replaces the data of a server that has no clone plugin; see {@link DataCopy}. */
+    /** Replaces the data of a server that has no clone plugin; see {@code DataCopy}. */
     COPY("CopyProcesses", true),
-    /** Restarts or upgrades one server in a rolling restart; see {@link ServerRestart}. */
+    /** Restarts or upgrades one server in a rolling restart; see {@code ServerRestart}. */
     RESTART("RestartProcesses", true);
 
     private final String key;
@@ -50,12 +50,12 @@ public enum HookPoint {
         return canVeto;
     }
 
-    /** What {@link HookRunner#run(HookPoint, HookValues, java.util.function.Consumer)} does after a failing hook. */
+    /** What {@code HookRunner} does after a failing hook. */
     public AfterFailure afterFailure() {
         return canVeto ? AfterFailure.STOP : AfterFailure.CONTINUE;
     }
 
-    boolean isRoleSwap() {
+    public boolean isRoleSwap() {
         return this == POST_TAKE_PRIMARY;
     }
 

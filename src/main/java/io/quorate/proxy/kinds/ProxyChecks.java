@@ -1,23 +1,24 @@
-package io.quorate.config;
+package io.quorate.proxy.kinds;
 
 import static io.quorate.settings.ProxyKeys.PROXIES;
 import static io.quorate.settings.ProxyKeys.TIMEOUT_MILLISECONDS;
 
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyKind;
-import io.quorate.proxy.kinds.ProxyKinds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Checks the proxies of all keys together, so that none overwrites the route or status of another. */
-final class ProxyChecks {
+public final class ProxyChecks {
 
     private ProxyChecks() {}
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         Map<List<String>, String> nameByPart = new HashMap<>();
         for (ProxyKind kind : ProxyKinds.ALL) {
             List<ProxyDefinition> fromOwnKeys = kind.fromOwnKeys(config);

@@ -1,4 +1,4 @@
-package io.quorate.hooks;
+package io.quorate.config.hooks;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public record HookOptions(
     }
 
     /** Returns the delay after the given failed attempt. Attempts are numbered from 1. */
-    Duration retryDelayAfter(int attempt) {
+    public Duration retryDelayAfter(int attempt) {
         Duration delay = retryDelay.multipliedBy(1L << (attempt - 1));
         return delay.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : delay;
     }

@@ -1,8 +1,9 @@
-package io.quorate.config;
+package io.quorate.supervision.peers;
 
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
 import io.quorate.settings.RaftKeys;
 import io.quorate.settings.RecoveryKeys;
-import io.quorate.supervision.peers.PeerSettings;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,11 +11,11 @@ import java.util.List;
  * Checks the settings that let nodes vote on failures ({@code FailureAgreement}) and share the probing
  * ({@code ProbeAssignment}).
  */
-final class PeerChecks {
+public final class PeerChecks {
 
     private PeerChecks() {}
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         checkFailureAgreement(config, checks);
         checkProbeAssignment(config, checks);
     }

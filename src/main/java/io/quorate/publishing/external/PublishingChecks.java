@@ -1,5 +1,7 @@
-package io.quorate.config;
+package io.quorate.publishing.external;
 
+import io.quorate.config.Checks;
+import io.quorate.config.Configuration;
 import io.quorate.kv.etcd.EtcdSettings;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.tls.Pem;
@@ -9,11 +11,11 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
 /** Warns about settings that an external key-value store may reject. */
-final class PublishingChecks {
+public final class PublishingChecks {
 
     private PublishingChecks() {}
 
-    static void check(Configuration config, Checks checks) {
+    public static void check(Configuration config, Checks checks) {
         if (config.optionalText(PublishingKeys.ETCD_CERT_FILE)
                 .filter(PublishingChecks::hasCommonName)
                 .isPresent()) {

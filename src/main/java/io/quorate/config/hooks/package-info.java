@@ -1,0 +1,5 @@
+/** Hooks as the configuration defines them. {@code io.quorate.hooks} runs them. */
+@NullMarked
+package io.quorate.config.hooks;
+
+import org.jspecify.annotations.NullMarked;
