@@ -1,8 +1,8 @@
 package io.quorate.demo;
 
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.Grant;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerGrant;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -19,7 +19,8 @@ final class DemoServers {
                 .primary(spec -> spec.with("read-only=ON"))
                 .replicas(replicaCount)
                 .start();
-        servers.primary().execute("SET GLOBAL read_only = OFF", Grant.SEMI_SYNC_PLUGINS.advice() + " TO quorate@'%'");
+        servers.primary()
+                .execute("SET GLOBAL read_only = OFF", ServerGrant.SEMI_SYNC_PLUGINS.advice() + " TO quorate@'%'");
         return servers;
     }
 

@@ -4,10 +4,10 @@ import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
@@ -159,7 +159,7 @@ final class DurabilityFindings {
                 return Optional.of(degraded(
                         facts,
                         "The semi-sync plugins are not loaded on " + primary.key() + ", so a failover can lose commits",
-                        "Check that the plugin files are in plugin_dir, and " + Grant.SEMI_SYNC_PLUGINS.advice()
+                        "Check that the plugin files are in plugin_dir, and " + ServerGrant.SEMI_SYNC_PLUGINS.advice()
                                 + " to Quorate's account. The audit log has the server's error."));
             }
             // A replica that Quorate cannot reach may still be acknowledging.

@@ -40,13 +40,13 @@ final class ClusterWorker {
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    private final ClusterContext.Assignment assignment;
-    private final ClusterContext context;
+    private final JobClusterContext.Assignment assignment;
+    private final JobClusterContext context;
     private final JobDefinition definition;
 
-    ClusterWorker(ClusterContext.Assignment assignment, JobDefinition definition) {
+    ClusterWorker(JobClusterContext.Assignment assignment, JobDefinition definition) {
         this.assignment = assignment;
-        this.context = new ClusterContext(assignment, /* endsOnCancel= */ false);
+        this.context = new JobClusterContext(assignment, /* endsOnCancel= */ false);
         this.definition = definition;
     }
 
@@ -133,7 +133,7 @@ final class ClusterWorker {
         }
         Deadline deadline = context.tasks.deadline(TAKEOVER_TIMEOUT);
         while (context.runningRecovery().filter(RecoveryRecord::isPlanned).isPresent() && !deadline.isExpired()) {
-            context.sleep(ClusterContext.POLL_INTERVAL);
+            context.sleep(JobClusterContext.POLL_INTERVAL);
         }
         if (!step.type().equals(JobStep.TAKEOVER)) {
             return false;
@@ -180,7 +180,7 @@ final class ClusterWorker {
                 .or(() -> definition.planner().obstacles(context.job().request(), cluster, step).stream()
                         .filter(obstacle -> !step.progress().hasBegun())
                         .findFirst())
-                .or(() -> context.runningRecovery().map(ClusterContext::describeRunning));
+                .or(() -> context.runningRecovery().map(JobClusterContext::describeRunning));
     }
 
     /** The last regular probe may be seconds old, too old to take a server down on. Returns those that fail now. */

@@ -164,7 +164,7 @@ public final class JobRunner {
         StepGuard guard =
                 LeaderLease.acquire(log).and(() -> isStopped ? Optional.of("this node is stopping") : Optional.empty());
         ClusterWorker worker = new ClusterWorker(
-                new ClusterContext.Assignment(services, job.id(), work.clusterId(), guard), definition);
+                new JobClusterContext.Assignment(services, job.id(), work.clusterId(), guard), definition);
         workers.put(work.clusterId(), job.id());
         submit(() -> tasks.execute(() -> run(worker, job, work)));
     }

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** One attempt of one step, which the replicated log already shows as begun. */
-final class StepAttempt extends ClusterContext implements StepContext {
+final class StepAttempt extends JobClusterContext implements StepContext {
 
     private final int index;
     private final int attempt;
@@ -68,7 +68,7 @@ final class StepAttempt extends ClusterContext implements StepContext {
 
     @Override
     public Optional<String> primaryFailure() {
-        return runningRecovery().map(ClusterContext::describeRunning).or(() -> {
+        return runningRecovery().map(JobClusterContext::describeRunning).or(() -> {
             ClusterSnapshot cluster = cluster().orElse(null);
             if (cluster == null) {
                 return Optional.of("the cluster has no known primary");

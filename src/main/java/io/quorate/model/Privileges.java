@@ -1,7 +1,7 @@
 package io.quorate.model;
 
-import io.quorate.model.Grant.Privilege;
-import io.quorate.model.Grant.Scope;
+import io.quorate.model.ServerGrant.Privilege;
+import io.quorate.model.ServerGrant.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,12 +62,12 @@ public final class Privileges {
     }
 
     /** The privileges of the grant that the account lacks. */
-    public List<Privilege> missing(Grant grant, Scope scope, ServerVersion version) {
+    public List<Privilege> missing(ServerGrant grant, Scope scope, ServerVersion version) {
         if (grant.isIncludedInSuper(version) && has("SUPER", Scope.GLOBAL)) {
             return List.of();
         }
         // MySQL 8.2 and 8.3 have both names.
-        if (grant == Grant.DEFINER && has(Grant.OLD_DEFINER_PRIVILEGE, Scope.GLOBAL)) {
+        if (grant == ServerGrant.DEFINER && has(ServerGrant.OLD_DEFINER_PRIVILEGE, Scope.GLOBAL)) {
             return List.of();
         }
         return grant.privileges(version, scope).stream()
@@ -75,7 +75,7 @@ public final class Privileges {
                 .toList();
     }
 
-    public boolean allows(Grant grant, ServerVersion version) {
+    public boolean allows(ServerGrant grant, ServerVersion version) {
         return missing(grant, grant.scope(), version).isEmpty();
     }
 
@@ -87,7 +87,7 @@ public final class Privileges {
      */
     public static List<String> missingPrivileges(List<String> grants, ServerVersion version) {
         Privileges privileges = new Privileges(grants);
-        return Stream.of(Grant.RELOAD, Grant.REPLICATION, Grant.READ_ONLY, Grant.KILL_APPLIER)
+        return Stream.of(ServerGrant.RELOAD, ServerGrant.REPLICATION, ServerGrant.READ_ONLY, ServerGrant.KILL_APPLIER)
                 .flatMap(grant -> privileges.missing(grant, grant.scope(), version).stream())
                 .map(Privilege::name)
                 .distinct()
@@ -95,23 +95,24 @@ public final class Privileges {
     }
 
     /** The privilege to grant for such statements; empty if the output of {@code SHOW GRANTS} allows them. */
-    public static Optional<String> missingFor(Grant grant, List<String> grants, ServerVersion version) {
+    public static Optional<String> missingFor(ServerGrant grant, List<String> grants, ServerVersion version) {
         return new Privileges(grants).allows(grant, version) ? Optional.empty() : grant.nameOn(version);
     }
 
     /**
-     * Whether a promotion fails without the privilege. Without {@link Grant#KILL_APPLIER}, it only takes up to a minute
+     * Whether a promotion fails without the privilege. Without {@link ServerGrant#KILL_APPLIER}, it only takes up to a minute
      * longer.
      *
      * @param makesWritable whether the promotion resets replication and clears {@code read_only}
      */
     public static boolean isRequired(String privilege, boolean makesWritable) {
-        return !Grant.KILL_APPLIER.isNamed(privilege)
-                && (makesWritable || !(Grant.RELOAD.isNamed(privilege) || Grant.READ_ONLY.isNamed(privilege)));
+        return !ServerGrant.KILL_APPLIER.isNamed(privilege)
+                && (makesWritable
+                        || !(ServerGrant.RELOAD.isNamed(privilege) || ServerGrant.READ_ONLY.isNamed(privilege)));
     }
 
     /** For a grant that has the same name on every version, or is needed only on current MySQL. */
-    public static boolean includes(List<String> grants, Grant grant) {
+    public static boolean includes(List<String> grants, ServerGrant grant) {
         return new Privileges(grants).has(grant.mySqlNames(), grant.scope());
     }
 }

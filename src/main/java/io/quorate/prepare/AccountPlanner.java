@@ -1,14 +1,14 @@
 package io.quorate.prepare;
 
-import io.quorate.model.Grant.Privilege;
 import io.quorate.model.Privileges;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
+import io.quorate.model.ServerGrant.Privilege;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.sql.SqlText;
 import io.quorate.prepare.Goal.Account;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.AccountName;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,10 +19,10 @@ final class AccountPlanner {
 
     private final Goal goal;
     private final Fleet fleet;
-    private final Plan plan;
+    private final PreparationPlan plan;
     private final Map<AccountName, Account> accounts = new LinkedHashMap<>();
 
-    AccountPlanner(Goal goal, Fleet fleet, Plan plan) {
+    AccountPlanner(Goal goal, Fleet fleet, PreparationPlan plan) {
         this.goal = goal;
         this.fleet = fleet;
         this.plan = plan;
@@ -164,8 +164,8 @@ final class AccountPlanner {
     private void awaitSource(Server replica) {
         replica.channels()
                 .forEach(channel -> fleet.sourceOf(replica, channel)
-                        .ifPresent(source ->
-                                plan.steps.add(new Step.AwaitSource(replica.key(), channel.name(), source.key()))));
+                        .ifPresent(source -> plan.steps.add(
+                                new PreparationStep.AwaitSource(replica.key(), channel.name(), source.key()))));
     }
 
     private void planUnlogged(Server server) {
@@ -190,7 +190,7 @@ final class AccountPlanner {
                     .toList());
             if (!clauses.isEmpty() && (isLogged || !target.grants().containsKey(name))) {
                 String create = "CREATE USER IF NOT EXISTS " + name + " IDENTIFIED BY ";
-                plan.steps.add(new Step.Statement(
+                plan.steps.add(new PreparationStep.Statement(
                         target.key(),
                         create + "'<" + account.passwordKey() + ">'",
                         Secret.of(create

@@ -13,7 +13,7 @@ import io.quorate.mysql.connection.TlsContext;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.resolve.NameService;
 import io.quorate.mysql.resolve.SystemNameService;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
@@ -122,7 +122,7 @@ final class AdminSessions implements AutoCloseable {
 
     private ServerConnection connect(InstanceKey key, Account account) throws SQLException, IOException {
         return new ConnectionFactory(settings, server -> List.of(account), nameService, new TlsContext(settings.tls()))
-                .open(key, READ_TIMEOUT, Deadline.in(LOGIN_TIMEOUT), pendingIo -> {});
+                .open(key, READ_TIMEOUT, CallDeadline.in(LOGIN_TIMEOUT), pendingIo -> {});
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.operations.plan.MissingTransactions;
@@ -65,7 +65,7 @@ record ChannelWatch(ServerGateway replica, String name, ServerGateway source) im
 
     void awaitRestarted() throws SQLException, ServerException, InterruptedException {
         await(channel -> true, "it has not connected to ");
-        Deadline settled = Deadline.in(SETTLE_TIME);
+        CallDeadline settled = CallDeadline.in(SETTLE_TIME);
         await(channel -> settled.isExpired(), "it has not stayed connected to ");
         awaitCaughtUp();
     }
@@ -99,7 +99,7 @@ record ChannelWatch(ServerGateway replica, String name, ServerGateway source) im
 
     private void await(Predicate<ReplicationChannel> condition, String obstacle)
             throws SQLException, ServerException, InterruptedException {
-        Deadline deadline = Deadline.in(WAIT_LIMIT);
+        CallDeadline deadline = CallDeadline.in(WAIT_LIMIT);
         while (true) {
             ReplicationChannel channel = read();
             // The applier's message is not shown, because it quotes a statement that could contain a password.
@@ -118,7 +118,7 @@ record ChannelWatch(ServerGateway replica, String name, ServerGateway source) im
         }
     }
 
-    static void pause(Deadline deadline, String obstacle) throws SQLException, InterruptedException {
+    static void pause(CallDeadline deadline, String obstacle) throws SQLException, InterruptedException {
         if (deadline.isExpired()) {
             throw SqlErrors.notSent(obstacle + " after " + deadline.limit().toSeconds() + " seconds");
         }

@@ -1,8 +1,8 @@
 package io.quorate.prepare;
 
-import io.quorate.model.Grant;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.ServerGrant;
 import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.mysql.WriteProbeTable;
 import java.util.List;
@@ -33,7 +33,11 @@ public record Goal(
      * @param hosts empty for the hosts at which the account exists already, or else {@code %}
      */
     public record Account(
-            String user, Secret password, String passwordKey, List<String> hosts, Map<Grant, Grant.Scope> grants) {}
+            String user,
+            Secret password,
+            String passwordKey,
+            List<String> hosts,
+            Map<ServerGrant, ServerGrant.Scope> grants) {}
 
     /** What to do about a server that is in use and has no GTIDs. */
     public enum Gtids {

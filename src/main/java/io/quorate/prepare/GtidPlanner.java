@@ -2,7 +2,7 @@ package io.quorate.prepare;
 
 import io.quorate.model.SemiSync;
 import io.quorate.model.SettingRule;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.Channel;
 import java.util.List;
 
@@ -18,9 +18,9 @@ final class GtidPlanner {
 
     private final Goal goal;
     private final Fleet fleet;
-    private final Plan plan;
+    private final PreparationPlan plan;
 
-    GtidPlanner(Goal goal, Fleet fleet, Plan plan) {
+    GtidPlanner(Goal goal, Fleet fleet, PreparationPlan plan) {
         this.goal = goal;
         this.fleet = fleet;
         this.plan = plan;
@@ -93,7 +93,7 @@ final class GtidPlanner {
                 if (server.version().isMariaDb() != source.version().isMariaDb()) {
                     plan.refusals.add(prefix + " and its source have different kinds of GTIDs; use one flavor");
                 }
-                plan.preconditions.add(new Step.CompareGtids(server.key(), channel.name(), source.key()));
+                plan.preconditions.add(new PreparationStep.CompareGtids(server.key(), channel.name(), source.key()));
             }
         }
     }
@@ -120,7 +120,7 @@ final class GtidPlanner {
         lacking.forEach(server -> set(server, "enforce_gtid_consistency", "ON"));
         for (String mode : MODES.subList(1, MODES.size())) {
             if (mode.equals("ON")) {
-                cluster.forEach(server -> plan.steps.add(new Step.AwaitGtidTransactions(server.key())));
+                cluster.forEach(server -> plan.steps.add(new PreparationStep.AwaitGtidTransactions(server.key())));
                 cluster.forEach(server -> server.channels().forEach(channel -> awaitSource(server, channel)));
             }
             lacking.stream()
@@ -148,6 +148,7 @@ final class GtidPlanner {
 
     private void awaitSource(Server replica, Channel channel) {
         fleet.sourceOf(replica, channel)
-                .ifPresent(source -> plan.steps.add(new Step.AwaitSource(replica.key(), channel.name(), source.key())));
+                .ifPresent(source ->
+                        plan.steps.add(new PreparationStep.AwaitSource(replica.key(), channel.name(), source.key())));
     }
 }

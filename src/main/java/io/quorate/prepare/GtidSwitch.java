@@ -27,7 +27,7 @@ final class GtidSwitch {
 
     private final AdminSessions sessions;
     private final Server replica;
-    private final Step.SwitchToGtids step;
+    private final PreparationStep.SwitchToGtids step;
     private final String name;
 
     /** Present once a statement may have been sent. */
@@ -36,14 +36,14 @@ final class GtidSwitch {
     private Optional<StopPoint> stopPoint = Optional.empty();
     private boolean isComplete;
 
-    GtidSwitch(AdminSessions sessions, Server replica, Step.SwitchToGtids step) {
+    GtidSwitch(AdminSessions sessions, Server replica, PreparationStep.SwitchToGtids step) {
         this.sessions = sessions;
         this.replica = replica;
         this.step = step;
         this.name = step.channel().name();
     }
 
-    static Step step(Server replica, Channel channel, InstanceKey source) {
+    static PreparationStep step(Server replica, Channel channel, InstanceKey source) {
         Dialect dialect = replica.dialect();
         List<String> statements = new ArrayList<>(List.of(dialect.stop(channel.name(), ReplicationThreads.BOTH)));
         if (replica.version().isMariaDb()) {
@@ -51,7 +51,7 @@ final class GtidSwitch {
         }
         statements.add(dialect.useGtids(channel.name()));
         statements.add(dialect.start(channel.name(), ReplicationThreads.BOTH));
-        return new Step.SwitchToGtids(replica.key(), channel, source, String.join(";\n", statements));
+        return new PreparationStep.SwitchToGtids(replica.key(), channel, source, String.join(";\n", statements));
     }
 
     void run() throws SQLException, ServerException, InterruptedException {

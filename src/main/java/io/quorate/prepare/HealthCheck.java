@@ -5,7 +5,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ record HealthCheck(Fleet fleet) {
     private static final Set<Condition> LACKED_SETTINGS = Set.of(
             Condition.NO_BINARY_LOG, Condition.NO_REPLICA_UPDATES, Condition.SKIPS_ERRORS, Condition.OFFLINE_MODE);
 
-    void report(Plan plan) {
+    void report(PreparationPlan plan) {
         Topology topology = fleet.topology();
         for (Server server : fleet.servers()) {
             if (server.probe().semiSync().hasTooFewReplicas()
@@ -33,7 +33,7 @@ record HealthCheck(Fleet fleet) {
         }
     }
 
-    private static void reportReplica(Server server, ServerVerdict verdict, Plan plan) {
+    private static void reportReplica(Server server, ServerVerdict verdict, PreparationPlan plan) {
         // The verdict covers only the first channel.
         server.channels().stream()
                 .filter(channel -> !channel.isRunning())
@@ -52,13 +52,13 @@ record HealthCheck(Fleet fleet) {
     }
 
     /** What worked before the plan was applied, and no longer does; and any server that became writable unplanned. */
-    List<String> regressionsSince(Fleet before, Plan applied) {
+    List<String> regressionsSince(Fleet before, PreparationPlan applied) {
         List<String> problems = new ArrayList<>();
         for (Server earlier : before.servers()) {
             InstanceKey key = earlier.key();
             Server server = fleet.server(key);
-            boolean isDemoted =
-                    applied.joining.contains(key) || applied.steps.contains(new Step.SetReplicaReadOnly(key));
+            boolean isDemoted = applied.joining.contains(key)
+                    || applied.steps.contains(new PreparationStep.SetReplicaReadOnly(key));
             if (earlier.acceptsWrites() && !server.acceptsWrites() && !isDemoted) {
                 problems.add(
                         key
@@ -66,7 +66,7 @@ record HealthCheck(Fleet fleet) {
             }
             if (!earlier.isWritable()
                     && server.isWritable()
-                    && !applied.steps.contains(new Step.SetPrimaryWritable(key))) {
+                    && !applied.steps.contains(new PreparationStep.SetPrimaryWritable(key))) {
                 problems.add(key + " has become writable meanwhile; check that the cluster has only one primary");
             }
             for (Channel channel : earlier.channels()) {
@@ -81,14 +81,14 @@ record HealthCheck(Fleet fleet) {
     }
 
     /** Running threads prove little: an applier can be blocked, and a connection can be dead. */
-    List<Step> progressChecks() {
-        List<Step> steps = new ArrayList<>();
+    List<PreparationStep> progressChecks() {
+        List<PreparationStep> steps = new ArrayList<>();
         for (Server server : fleet.servers()) {
             server.channels().stream()
                     .filter(Channel::isRunning)
                     .forEach(channel -> fleet.sourceOf(server, channel)
-                            .ifPresent(source ->
-                                    steps.add(new Step.AwaitProgress(server.key(), channel.name(), source.key()))));
+                            .ifPresent(source -> steps.add(
+                                    new PreparationStep.AwaitProgress(server.key(), channel.name(), source.key()))));
         }
         return steps;
     }

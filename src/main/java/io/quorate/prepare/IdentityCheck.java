@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Refuses servers that replication or a node would take for one another. */
-record IdentityCheck(Goal goal, Fleet fleet, Plan plan) {
+record IdentityCheck(Goal goal, Fleet fleet, PreparationPlan plan) {
 
     void check() {
         List<Server> servers = fleet.servers();

@@ -5,8 +5,8 @@ import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
-import io.quorate.prepare.Plan.Lack;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Lack;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ public final class Preparation {
 
     private Outcome run(AdminSessions sessions, BooleanSupplier consent) throws Failure, InterruptedException {
         Fleet fleet = read(sessions, UNCHANGED);
-        Plan plan = Plan.of(goal, fleet);
+        PreparationPlan plan = PreparationPlan.of(goal, fleet);
         failIfAny(plan.refusals, UNCHANGED);
         StepRunner checks = new StepRunner(goal, sessions, fleet);
         runSteps(plan.preconditions, checks, UNCHANGED);
@@ -108,7 +108,7 @@ public final class Preparation {
         }
         // The question may have been open for long.
         Fleet before = read(sessions, UNCHANGED);
-        Plan current = Plan.of(goal, before);
+        PreparationPlan current = PreparationPlan.of(goal, before);
         failIfAny(current.refusals, UNCHANGED);
         if (!current.steps.equals(plan.steps)) {
             throw new Failure(
@@ -118,7 +118,8 @@ public final class Preparation {
     }
 
     /** Returns what remains to do. */
-    private Plan apply(AdminSessions sessions, Fleet before, Plan plan) throws Failure, InterruptedException {
+    private PreparationPlan apply(AdminSessions sessions, Fleet before, PreparationPlan plan)
+            throws Failure, InterruptedException {
         StepRunner runner = new StepRunner(goal, sessions, before);
         try {
             runSteps(plan.steps, runner, REPEAT);
@@ -146,9 +147,9 @@ public final class Preparation {
         }
     }
 
-    private static void runSteps(List<Step> steps, StepRunner runner, String consequence)
+    private static void runSteps(List<PreparationStep> steps, StepRunner runner, String consequence)
             throws Failure, InterruptedException {
-        for (Step step : steps) {
+        for (PreparationStep step : steps) {
             try {
                 runner.run(step);
             } catch (SQLException | ServerException e) {
@@ -165,8 +166,8 @@ public final class Preparation {
         }
     }
 
-    private Plan remainder(Fleet after, Plan applied) throws Failure {
-        Plan result = Plan.of(goal, after);
+    private PreparationPlan remainder(Fleet after, PreparationPlan applied) throws Failure {
+        PreparationPlan result = PreparationPlan.of(goal, after);
         failIfAny(result.refusals, REPEAT);
         failIfAny(
                 result.lacks.stream()
@@ -184,7 +185,7 @@ public final class Preparation {
         return result;
     }
 
-    private Outcome conclude(Plan plan) throws Failure {
+    private Outcome conclude(PreparationPlan plan) throws Failure {
         printNotes(plan);
         if (plan.lacks.isEmpty()) {
             out.println("\nEvery server is prepared.");
@@ -213,7 +214,7 @@ public final class Preparation {
         return Outcome.INCOMPLETE;
     }
 
-    private static List<InstanceKey> serversWithOptionFile(Plan plan) {
+    private static List<InstanceKey> serversWithOptionFile(PreparationPlan plan) {
         return plan.lacks.stream()
                 .filter(lack -> lack.remedy() == Remedy.OPTION_FILE)
                 .map(Lack::server)
@@ -221,7 +222,7 @@ public final class Preparation {
                 .toList();
     }
 
-    private void printLacks(Fleet fleet, Plan plan) {
+    private void printLacks(Fleet fleet, PreparationPlan plan) {
         for (Server server : fleet.servers()) {
             List<Lack> lacks = plan.lacks.stream()
                     .filter(lack -> lack.server().equals(server.key()))
@@ -236,9 +237,9 @@ public final class Preparation {
         }
     }
 
-    private void printSteps(List<Step> steps) {
+    private void printSteps(List<PreparationStep> steps) {
         Optional<InstanceKey> server = Optional.empty();
-        for (Step step : steps) {
+        for (PreparationStep step : steps) {
             if (!server.equals(Optional.of(step.server()))) {
                 server = Optional.of(step.server());
                 out.println("\n-- on " + step.server());
@@ -247,13 +248,13 @@ public final class Preparation {
         }
     }
 
-    private void printOptions(Plan plan) {
+    private void printOptions(PreparationPlan plan) {
         serversWithOptionFile(plan)
                 .forEach(key -> out.print("\n# " + optionFiles.pathOf(key) + "\n"
                         + OptionFiles.text(plan.options.getOrDefault(key, Map.of()))));
     }
 
-    private void printNotes(Plan plan) {
+    private void printNotes(PreparationPlan plan) {
         if (!plan.notes.isEmpty()) {
             out.println();
             plan.notes.forEach(note -> out.println("Note: " + note));

@@ -7,7 +7,7 @@ import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.SourceChange.Positioning;
 import io.quorate.mysql.dialect.Dialect;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.Channel;
 import io.quorate.prepare.Server.Definition.Kind;
 import java.util.ArrayList;
@@ -22,11 +22,11 @@ final class ReplicationPlanner {
 
     private final Goal goal;
     private final Fleet fleet;
-    private final Plan plan;
+    private final PreparationPlan plan;
     private final Server primary;
     private final List<Server> replicas;
 
-    ReplicationPlanner(Goal goal, Fleet fleet, Plan plan) {
+    ReplicationPlanner(Goal goal, Fleet fleet, PreparationPlan plan) {
         this.goal = goal;
         this.fleet = fleet;
         this.plan = plan;
@@ -61,13 +61,14 @@ final class ReplicationPlanner {
     }
 
     private void planSteps(List<Server> unjoined, boolean isNewCluster) {
-        List<Step> resets = new ArrayList<>();
+        List<PreparationStep> resets = new ArrayList<>();
         for (Server replica : unjoined) {
             if (replica.isWritable()) {
-                resets.add(new Step.Statement(replica.key(), "SET GLOBAL read_only = ON"));
+                resets.add(new PreparationStep.Statement(replica.key(), "SET GLOBAL read_only = ON"));
             }
             if (!replica.channels().isEmpty()) {
-                resets.add(new Step.Statement(replica.key(), replica.dialect().stop("", ReplicationThreads.BOTH)));
+                resets.add(new PreparationStep.Statement(
+                        replica.key(), replica.dialect().stop("", ReplicationThreads.BOTH)));
             }
             discardTransactions(replica, resets);
         }
@@ -77,7 +78,7 @@ final class ReplicationPlanner {
         // The erasure gate would take a server with a new server_id for another server.
         plan.steps.addAll(0, resets);
         // From here on, every change of the primary has a GTID, and reaches the replicas.
-        unjoined.forEach(replica -> plan.steps.add(new Step.CompareContents(replica.key(), primary.key())));
+        unjoined.forEach(replica -> plan.steps.add(new PreparationStep.CompareContents(replica.key(), primary.key())));
         unjoined.forEach(this::join);
         if (!primary.isWritable()) {
             if (primary.canPersist()
@@ -86,7 +87,7 @@ final class ReplicationPlanner {
                 // After SET GLOBAL, the server no longer tells what its option file says.
                 plan.run(primary, "SET PERSIST_ONLY read_only = ON");
             }
-            plan.steps.add(new Step.SetPrimaryWritable(primary.key()));
+            plan.steps.add(new PreparationStep.SetPrimaryWritable(primary.key()));
         }
     }
 
@@ -139,7 +140,7 @@ final class ReplicationPlanner {
     }
 
     /** Every server has the effects of these transactions. They would be errant, or fail on a replica. */
-    private void discardTransactions(Server server, List<Step> steps) {
+    private void discardTransactions(Server server, List<PreparationStep> steps) {
         if (server.contents().hasGtids()) {
             new BinlogReset(server.key(), fleet)
                     .checkPlan()
@@ -147,9 +148,10 @@ final class ReplicationPlanner {
                             server,
                             "has transactions that cannot be discarded: " + refusal.reason() + "; run "
                                     + server.dialect().resetReplicaAll("") + " on its replicas"));
-            steps.add(new Step.ResetBinaryLogs(server.key(), server.dialect().resetBinaryLogs()));
+            steps.add(new PreparationStep.ResetBinaryLogs(
+                    server.key(), server.dialect().resetBinaryLogs()));
             if (!server.value("gtid_slave_pos").isEmpty()) {
-                steps.add(new Step.Statement(server.key(), "SET GLOBAL gtid_slave_pos = ''"));
+                steps.add(new PreparationStep.Statement(server.key(), "SET GLOBAL gtid_slave_pos = ''"));
             }
         }
     }
@@ -171,12 +173,12 @@ final class ReplicationPlanner {
         plan.run(replica, dialect.setOptions("", options));
         Goal.Account account = goal.replicationAccount().orElseThrow();
         Secret placeholder = Secret.of("<" + account.passwordKey() + ">");
-        plan.steps.add(new Step.Statement(
+        plan.steps.add(new PreparationStep.Statement(
                 replica.key(),
                 dialect.setCredentials("", ReplicationCredentials.of(account.user(), placeholder)),
                 Secret.of(dialect.setCredentials("", ReplicationCredentials.of(account.user(), account.password())))));
         plan.run(replica, dialect.start("", ReplicationThreads.BOTH));
-        plan.steps.add(new Step.AwaitSource(replica.key(), "", primary.key()));
+        plan.steps.add(new PreparationStep.AwaitSource(replica.key(), "", primary.key()));
     }
 
     /** MySQL 8.4 no longer has {@code have_ssl}. */

@@ -1,9 +1,9 @@
 package io.quorate.prepare;
 
-import io.quorate.model.Grant.Scope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
+import io.quorate.model.ServerGrant.Scope;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.Accounts;

@@ -3,7 +3,7 @@ package io.quorate.prepare;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.SettingRule;
 import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
-import io.quorate.prepare.Plan.Remedy;
+import io.quorate.prepare.PreparationPlan.Remedy;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +19,9 @@ final class SettingPlanner {
 
     private final Goal goal;
     private final Fleet fleet;
-    private final Plan plan;
+    private final PreparationPlan plan;
 
-    SettingPlanner(Goal goal, Fleet fleet, Plan plan) {
+    SettingPlanner(Goal goal, Fleet fleet, PreparationPlan plan) {
         this.goal = goal;
         this.fleet = fleet;
         this.plan = plan;
@@ -185,7 +185,7 @@ final class SettingPlanner {
                                 + " there; otherwise run SET GLOBAL read_only = ON");
             } else {
                 plan.lack(server, Remedy.STEPS, "read_only = ON, as a replica");
-                plan.steps.add(new Step.SetReplicaReadOnly(server.key()));
+                plan.steps.add(new PreparationStep.SetReplicaReadOnly(server.key()));
             }
         }
         server.settings()

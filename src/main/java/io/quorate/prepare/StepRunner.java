@@ -1,7 +1,7 @@
 package io.quorate.prepare;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
@@ -29,17 +29,17 @@ final class StepRunner {
         this.fleet = fleet;
     }
 
-    void run(Step step) throws SQLException, ServerException, InterruptedException {
+    void run(PreparationStep step) throws SQLException, ServerException, InterruptedException {
         InstanceKey key = step.server();
-        if (step instanceof Step.Statement statement) {
+        if (step instanceof PreparationStep.Statement statement) {
             execute(statement);
-        } else if (step instanceof Step.Watch wait) {
+        } else if (step instanceof PreparationStep.Watch wait) {
             watch(wait);
-        } else if (step instanceof Step.SwitchToGtids change) {
+        } else if (step instanceof PreparationStep.SwitchToGtids change) {
             GtidSwitch gtidSwitch = new GtidSwitch(sessions, fleet.server(key), change);
             switches.add(gtidSwitch);
             gtidSwitch.run();
-        } else if (step instanceof Step.Checked checked) {
+        } else if (step instanceof PreparationStep.Checked checked) {
             Optional<String> obstacle = checked.obstacle(fleet, ServerReader.readAll(goal, sessions));
             if (obstacle.isPresent()) {
                 throw SqlErrors.notSent(obstacle.get());
@@ -48,7 +48,7 @@ final class StepRunner {
                 query(key, step.text());
             }
         } else {
-            Deadline deadline = Deadline.in(ChannelWatch.WAIT_LIMIT);
+            CallDeadline deadline = CallDeadline.in(ChannelWatch.WAIT_LIMIT);
             while (query(key, "SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'").stream()
                     .noneMatch(row -> row.textOrEmpty("value").equals("0"))) {
                 ChannelWatch.pause(deadline, "a transaction without a GTID may still be running");
@@ -65,11 +65,11 @@ final class StepRunner {
         return results;
     }
 
-    private void watch(Step.Watch step) throws SQLException, ServerException, InterruptedException {
+    private void watch(PreparationStep.Watch step) throws SQLException, ServerException, InterruptedException {
         try (ChannelWatch watch = ChannelWatch.of(sessions, step.server(), step.channel(), step.source())) {
-            if (step instanceof Step.CompareGtids) {
+            if (step instanceof PreparationStep.CompareGtids) {
                 watch.requireNoGap();
-            } else if (step instanceof Step.AwaitProgress) {
+            } else if (step instanceof PreparationStep.AwaitProgress) {
                 watch.awaitProgress();
             } else {
                 watch.awaitCaughtUp();
@@ -77,7 +77,7 @@ final class StepRunner {
         }
     }
 
-    private void execute(Step.Statement statement) throws SQLException {
+    private void execute(PreparationStep.Statement statement) throws SQLException {
         try {
             query(statement.server(), statement.sql().reveal());
         } catch (SQLException e) {

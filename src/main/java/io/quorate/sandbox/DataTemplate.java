@@ -35,7 +35,7 @@ final class DataTemplate {
     }
 
     /** Copies the template to a directory that does not exist yet. */
-    void copyTo(Path dataFolder, Installation installation) {
+    void copyTo(Path dataFolder, ServerInstallation installation) {
         try {
             FileTree.copy(template(installation), dataFolder);
         } catch (IOException e) {
@@ -44,7 +44,7 @@ final class DataTemplate {
     }
 
     /** The directory name encodes the server version and the accounts, so a change of either creates a new template. */
-    private Path template(Installation installation) throws IOException {
+    private Path template(ServerInstallation installation) throws IOException {
         int accountsHash = SandboxAccounts.statements(installation).hashCode();
         Path template = cacheFolder.resolve("data-v%d-%s-%d-%08x"
                 .formatted(LAYOUT_VERSION, installation.distribution().folder(), installation.version(), accountsHash));
@@ -61,7 +61,7 @@ final class DataTemplate {
         return template;
     }
 
-    private void createTemplate(Path template, Installation installation) throws IOException {
+    private void createTemplate(Path template, ServerInstallation installation) throws IOException {
         Path scratch = Files.createTempDirectory(workFolder, "data");
         Path staging = template.resolveSibling(template.getFileName() + ".new");
         try {
@@ -77,7 +77,8 @@ final class DataTemplate {
         }
     }
 
-    private static void initialize(Installation installation, ServerOptions options, Path scratch) throws IOException {
+    private static void initialize(ServerInstallation installation, ServerOptions options, Path scratch)
+            throws IOException {
         Optional<Path> input = Optional.empty();
         if (installation.isMariaDb()) {
             Files.createDirectory(scratch.resolve("data"));
@@ -94,7 +95,7 @@ final class DataTemplate {
     }
 
     /** The SQL that MariaDB's installation script runs, without help tables and host-specific accounts. */
-    private static String systemTablesSql(Installation installation) throws IOException {
+    private static String systemTablesSql(ServerInstallation installation) throws IOException {
         StringBuilder sql = new StringBuilder("create database mysql;\nuse mysql;\nSET @auth_root_socket=NULL;\n");
         for (String part : List.of("tables", "performance_tables", "tables_data")) {
             String name = part.equals("performance_tables") ? "mariadb_" + part : "mariadb_system_" + part;
@@ -107,14 +108,15 @@ final class DataTemplate {
     }
 
     /** Older versions, including Debian's 10.11, name these scripts {@code mysql_*} instead of {@code mariadb_*}. */
-    private static Path script(Installation installation, String name) {
+    private static Path script(ServerInstallation installation, String name) {
         Path file = installation.shareFolder().resolve(name + ".sql");
         return Files.exists(file)
                 ? file
                 : installation.shareFolder().resolve(name.replace("mariadb_", "mysql_") + ".sql");
     }
 
-    private static void addAccounts(Installation installation, ServerOptions options, Path scratch) throws IOException {
+    private static void addAccounts(ServerInstallation installation, ServerOptions options, Path scratch)
+            throws IOException {
         Path statements = scratch.resolve("accounts.sql");
         Files.writeString(statements, String.join(";\n", SandboxAccounts.statements(installation)) + ";\n");
         int port = FreePort.allocate();

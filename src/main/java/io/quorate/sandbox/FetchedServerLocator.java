@@ -15,14 +15,14 @@ final class FetchedServerLocator {
 
     private FetchedServerLocator() {}
 
-    static Installation find(ServerDistribution distribution, Path baseFolder) {
+    static ServerInstallation find(ServerDistribution distribution, Path baseFolder) {
         Path server = baseFolder.resolve(distribution.isMariaDb() ? "usr/sbin/mariadbd" : "usr/sbin/mysqld");
         if (Files.isExecutable(server)) {
             return debianInstallation(distribution, baseFolder, server);
         }
         Path condaForgeServer = baseFolder.resolve("bin/mysqld");
         if (Files.isExecutable(condaForgeServer)) {
-            return new Installation(
+            return new ServerInstallation(
                     distribution,
                     0,
                     baseFolder,
@@ -32,7 +32,7 @@ final class FetchedServerLocator {
                     baseFolder.resolve("share/mysql"));
         }
         if (distribution == ServerDistribution.MARIADB_10_11 && Files.isExecutable(SYSTEM_MARIADB)) {
-            return new Installation(
+            return new ServerInstallation(
                     distribution,
                     0,
                     Path.of("/usr"),
@@ -48,11 +48,12 @@ final class FetchedServerLocator {
     }
 
     /** {@code bin/fetch-servers} leaves a link to the dynamic loader in the folder. */
-    private static Installation debianInstallation(ServerDistribution distribution, Path baseFolder, Path server) {
+    private static ServerInstallation debianInstallation(
+            ServerDistribution distribution, Path baseFolder, Path server) {
         Path loader = baseFolder.resolve("loader");
         String libraries =
                 baseFolder.resolve("usr/lib/x86_64-linux-gnu") + ":" + baseFolder.resolve("lib/x86_64-linux-gnu");
-        return new Installation(
+        return new ServerInstallation(
                 distribution,
                 0,
                 baseFolder.resolve("usr"),

@@ -27,17 +27,17 @@ final class InstallationFinder {
     }
 
     /** Throws {@link DistributionUnavailable} with the reason if this machine cannot run the distribution. */
-    Installation find(ServerDistribution distribution) {
+    ServerInstallation find(ServerDistribution distribution) {
         requireLinuxOnAmd64(distribution);
         Path baseFolder = folders.cache().resolve(distribution.folder());
-        Installation installation;
+        ServerInstallation installation;
         if (distribution.comesAsArchive()) {
             unpackOnce(distribution, baseFolder);
             installation = unpackedInstallation(distribution, baseFolder);
         } else {
             installation = FetchedServerLocator.find(distribution, baseFolder);
         }
-        Installation installationWithLibraries =
+        ServerInstallation installationWithLibraries =
                 new SharedLibraries(folders.cache(), messages).addMissingLibraries(installation);
         return withVersion(installationWithLibraries);
     }
@@ -50,9 +50,9 @@ final class InstallationFinder {
         }
     }
 
-    private static Installation unpackedInstallation(ServerDistribution distribution, Path baseFolder) {
+    private static ServerInstallation unpackedInstallation(ServerDistribution distribution, Path baseFolder) {
         Path server = baseFolder.resolve("bin").resolve(distribution.isMariaDb() ? "mariadbd" : "mysqld");
-        return new Installation(
+        return new ServerInstallation(
                 distribution, 0, baseFolder, server, List.of(), Optional.empty(), baseFolder.resolve("share"));
     }
 
@@ -88,7 +88,7 @@ final class InstallationFinder {
         }
     }
 
-    private static Installation withVersion(Installation installation) {
+    private static ServerInstallation withVersion(ServerInstallation installation) {
         Shell.Result result = Shell.run(
                 Duration.ofMinutes(2),
                 installation.baseFolder(),
@@ -103,7 +103,7 @@ final class InstallationFinder {
         int version = 10_000 * Integer.parseInt(matcher.group(1))
                 + 100 * Integer.parseInt(matcher.group(2))
                 + Integer.parseInt(matcher.group(3));
-        return new Installation(
+        return new ServerInstallation(
                 installation.distribution(),
                 version,
                 installation.baseFolder(),
@@ -113,7 +113,7 @@ final class InstallationFinder {
                 installation.shareFolder());
     }
 
-    static Map<String, String> environment(Installation installation) {
+    static Map<String, String> environment(ServerInstallation installation) {
         return installation
                 .libraries()
                 .map(folder -> Map.of("LD_LIBRARY_PATH", folder.toString()))

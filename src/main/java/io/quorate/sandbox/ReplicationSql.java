@@ -11,9 +11,9 @@ import java.util.List;
  */
 final class ReplicationSql {
 
-    private final Installation installation;
+    private final ServerInstallation installation;
 
-    ReplicationSql(Installation installation) {
+    ReplicationSql(ServerInstallation installation) {
         this.installation = installation;
     }
 

@@ -51,7 +51,7 @@ public final class Sandbox implements AutoCloseable {
     private final Path folder;
     private final FileChannel ownerLock;
     private final Thread shutdownHook;
-    private final Map<ServerDistribution, Installation> installations = new EnumMap<>(ServerDistribution.class);
+    private final Map<ServerDistribution, ServerInstallation> installations = new EnumMap<>(ServerDistribution.class);
     private final List<SandboxServer> servers = new CopyOnWriteArrayList<>();
     private final AtomicInteger serverCount = new AtomicInteger();
 
@@ -129,7 +129,7 @@ public final class Sandbox implements AutoCloseable {
     }
 
     private SandboxServer launch(ServerSpec spec, SandboxHost host) {
-        Installation installation = installation(spec.distribution());
+        ServerInstallation installation = installation(spec.distribution());
         Path serverFolder = folder.resolve(Integer.toString(serverCount.incrementAndGet()));
         try {
             Files.createDirectory(serverFolder);
@@ -156,11 +156,11 @@ public final class Sandbox implements AutoCloseable {
         return new TopologyBuilder(this, ServerSpec.of(distribution));
     }
 
-    private Installation installation(ServerDistribution distribution) {
+    private ServerInstallation installation(ServerDistribution distribution) {
         return runIfOpen(() -> find(distribution));
     }
 
-    private synchronized Installation find(ServerDistribution distribution) {
+    private synchronized ServerInstallation find(ServerDistribution distribution) {
         return installations.computeIfAbsent(distribution, d -> new InstallationFinder(folders, messages).find(d));
     }
 

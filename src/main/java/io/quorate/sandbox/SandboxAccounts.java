@@ -1,8 +1,8 @@
 package io.quorate.sandbox;
 
-import io.quorate.model.Grant;
-import io.quorate.model.Grant.Feature;
-import io.quorate.model.Grant.Privilege;
+import io.quorate.model.ServerGrant;
+import io.quorate.model.ServerGrant.Feature;
+import io.quorate.model.ServerGrant.Privilege;
 import io.quorate.model.ServerVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * <ul>
  *   <li>{@code root}, no password: for tests and for the sandbox itself.
- *   <li>{@code quorate}/{@code quorate}: for the nodes, with exactly the {@link Grant}s for failovers and scheduled events.
+ *   <li>{@code quorate}/{@code quorate}: for the nodes, with exactly the {@link ServerGrant}s for failovers and scheduled events.
  *   <li>{@code repl}/{@code repl}: {@code REPLICATION SLAVE}, for replicas.
  * </ul>
  *
@@ -30,7 +30,7 @@ final class SandboxAccounts {
     private SandboxAccounts() {}
 
     /** One statement per line, for {@code --init-file}. */
-    static List<String> statements(Installation installation) {
+    static List<String> statements(ServerInstallation installation) {
         List<String> sqlStatements = new ArrayList<>();
         sqlStatements.add("CREATE USER root@'%' IDENTIFIED BY ''");
         sqlStatements.add("GRANT ALL PRIVILEGES ON *.* TO root@'%' WITH GRANT OPTION");
@@ -47,13 +47,13 @@ final class SandboxAccounts {
                 "GRANT REPLICATION SLAVE ON *.* TO '" + user + "'@'%'");
     }
 
-    private static List<String> monitorGrants(Installation installation) {
+    private static List<String> monitorGrants(ServerInstallation installation) {
         int number = installation.version();
         ServerVersion version = ServerVersion.parse(
                 number / 10_000 + "." + number / 100 % 100 + "." + number % 100
                         + (installation.isMariaDb() ? "-MariaDB" : ""),
                 "");
-        List<Privilege> privileges = Grant.of(Set.of(Feature.CORE, Feature.EVENTS)).stream()
+        List<Privilege> privileges = ServerGrant.of(Set.of(Feature.CORE, Feature.EVENTS)).stream()
                 .flatMap(grant -> grant.privileges(version, grant.scope()).stream())
                 .toList();
         return Privilege.clauses(privileges).stream()

@@ -21,7 +21,7 @@ public final class SandboxServer implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_QUERY_ATTEMPTS = 3;
 
-    private volatile Installation installation;
+    private volatile ServerInstallation installation;
     private final ServerSpec spec;
     private final Path folder;
     private final SandboxHost host;
@@ -31,7 +31,7 @@ public final class SandboxServer implements AutoCloseable {
     private boolean isPaused;
     private boolean isClosed;
 
-    SandboxServer(Installation installation, ServerSpec spec, Path folder, SandboxHost host) {
+    SandboxServer(ServerInstallation installation, ServerSpec spec, Path folder, SandboxHost host) {
         this.host = host;
         this.installation = installation;
         this.spec = spec;
@@ -137,7 +137,7 @@ public final class SandboxServer implements AutoCloseable {
         return process.map(ServerProcess::hasExitedForRestart).orElse(false);
     }
 
-    void install(Installation newInstallation) {
+    void install(ServerInstallation newInstallation) {
         if (isRunning()) {
             throw new SandboxException(this + " is running; stop it before you change its version");
         }
@@ -260,7 +260,7 @@ public final class SandboxServer implements AutoCloseable {
         return process.map(ServerProcess::logTail).orElse("(never started)");
     }
 
-    Installation installation() {
+    ServerInstallation installation() {
         return installation;
     }
 

@@ -46,11 +46,11 @@ final class ServerOptions {
     private static final List<String> RELAXED_DURABILITY_OPTIONS =
             List.of("--innodb-flush-log-at-trx-commit=2", "--sync-binlog=0");
 
-    private final Installation installation;
+    private final ServerInstallation installation;
     private final Path folder;
 
     /** The server's data directory is {@code data} inside the given folder. */
-    ServerOptions(Installation installation, Path folder) {
+    ServerOptions(ServerInstallation installation, Path folder) {
         this.installation = installation;
         this.folder = folder;
     }

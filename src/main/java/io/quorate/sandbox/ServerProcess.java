@@ -27,12 +27,16 @@ final class ServerProcess {
     }
 
     /** Starts the server in the folder, and appends both output streams to {@code error.log} there. */
-    static ServerProcess start(Installation installation, Path folder, List<String> options) {
+    static ServerProcess start(ServerInstallation installation, Path folder, List<String> options) {
         return start(SandboxHost.LOOPBACK, installation, folder, options, /* isSupervised= */ false);
     }
 
     static ServerProcess start(
-            SandboxHost host, Installation installation, Path folder, List<String> options, boolean isSupervised) {
+            SandboxHost host,
+            ServerInstallation installation,
+            Path folder,
+            List<String> options,
+            boolean isSupervised) {
         Path log = folder.resolve("error.log");
         List<String> command = new ArrayList<>(installation.program());
         command.addAll(options);

@@ -42,7 +42,7 @@ final class SharedLibraries {
     }
 
     /** Adds a library folder to the installation if it needs one. Throws if a library cannot be obtained. */
-    Installation addMissingLibraries(Installation installation) {
+    ServerInstallation addMissingLibraries(ServerInstallation installation) {
         List<String> missingLibraries = missingLibraries(installation);
         if (missingLibraries.isEmpty() || !installation.loader().isEmpty()) {
             return installation;
@@ -53,7 +53,7 @@ final class SharedLibraries {
         return installation.withLibraries(folder);
     }
 
-    private static List<String> missingLibraries(Installation installation) {
+    private static List<String> missingLibraries(ServerInstallation installation) {
         Shell.Result ldd = Shell.run(
                 Duration.ofMinutes(2),
                 installation.baseFolder(),

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.model.Grant;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.SettingRule;
 import java.util.List;
@@ -37,7 +37,7 @@ final class PrepareTables {
 
     private static String grants() {
         return "| Feature | Purpose | MySQL | MariaDB | On |\n|---|---|---|---|---|\n"
-                + Stream.of(Grant.values())
+                + Stream.of(ServerGrant.values())
                         .map(grant -> "| %s | %s | %s | %s | `%s.%s` |\n"
                                 .formatted(
                                         grant.feature().label(),
@@ -52,7 +52,7 @@ final class PrepareTables {
     }
 
     /** Each name, with the first version that uses it. */
-    private static String mySqlNames(Grant grant) {
+    private static String mySqlNames(ServerGrant grant) {
         StringBuilder text = new StringBuilder();
         Optional<String> previous = Optional.empty();
         for (ServerVersion version : MYSQL_VERSIONS) {

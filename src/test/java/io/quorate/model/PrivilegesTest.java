@@ -48,7 +48,7 @@ class PrivilegesTest {
             mariadb version=11.4.5 | SUPER                    | SEMI_SYNC_SOURCE | REPLICATION MASTER ADMIN
             mariadb version=11.4.5 | REPLICATION MASTER ADMIN | SEMI_SYNC_SOURCE |
             """)
-    void namesThePrivilegeThatAStatementLacks(String server, String granted, Grant need, String missing) {
+    void namesThePrivilegeThatAStatementLacks(String server, String granted, ServerGrant need, String missing) {
         assertThat(Privileges.missingFor(need, List.of("GRANT " + granted + " ON *.* TO `q`@`%`"), version(server)))
                 .isEqualTo(Optional.ofNullable(missing));
     }
@@ -64,7 +64,7 @@ class PrivilegesTest {
                 "GRANT DROP ON `%`.* TO 'q'@'%'"
             })
     void acceptsGrantsThatIncludeDropOnThePseudoGtidSchema(String grant) {
-        assertThat(Privileges.includes(List.of("GRANT USAGE ON *.* TO 'q'@'%'", grant), Grant.PSEUDO_GTID))
+        assertThat(Privileges.includes(List.of("GRANT USAGE ON *.* TO 'q'@'%'", grant), ServerGrant.PSEUDO_GTID))
                 .isTrue();
     }
 
@@ -78,6 +78,6 @@ class PrivilegesTest {
                 "GRANT `admin`@`%` TO `q`@`%`"
             })
     void rejectsOtherGrants(String grant) {
-        assertThat(Privileges.includes(List.of(grant), Grant.PSEUDO_GTID)).isFalse();
+        assertThat(Privileges.includes(List.of(grant), ServerGrant.PSEUDO_GTID)).isFalse();
     }
 }

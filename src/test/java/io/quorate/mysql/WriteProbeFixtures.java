@@ -1,6 +1,6 @@
 package io.quorate.mysql;
 
-import io.quorate.model.Grant;
+import io.quorate.model.ServerGrant;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.settings.TopologyKeys;
 
@@ -14,6 +14,6 @@ public final class WriteProbeFixtures {
 
     public static void prepare(SandboxServer primary) {
         primary.execute(
-                TABLE.createSchemaSql(), TABLE.createTableSql(), Grant.WRITE_PROBE.advice() + " TO quorate@'%'");
+                TABLE.createSchemaSql(), TABLE.createTableSql(), ServerGrant.WRITE_PROBE.advice() + " TO quorate@'%'");
     }
 }

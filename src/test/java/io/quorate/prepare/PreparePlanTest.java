@@ -2,10 +2,10 @@ package io.quorate.prepare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
@@ -77,11 +77,11 @@ class PreparePlanTest {
         return new InstanceKey("db" + number, 3306);
     }
 
-    private static Plan plan(Server... servers) {
-        Goal.Account account =
-                new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of(Grant.DEFINER, Grant.Scope.GLOBAL));
+    private static PreparationPlan plan(Server... servers) {
+        Goal.Account account = new Goal.Account(
+                "q", Secret.of("x"), "Key", List.of(), Map.of(ServerGrant.DEFINER, ServerGrant.Scope.GLOBAL));
         List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
-        return Plan.of(
+        return PreparationPlan.of(
                 new Goal(
                         keys,
                         account,
@@ -94,7 +94,7 @@ class PreparePlanTest {
                 new Fleet(List.of(servers)));
     }
 
-    private static List<String> steps(Plan plan, String prefix) {
+    private static List<String> steps(PreparationPlan plan, String prefix) {
         return plan.steps.stream()
                 .filter(step -> step.text().startsWith(prefix))
                 .map(step -> step.server().host() + ": " + step.text())
@@ -103,17 +103,17 @@ class PreparePlanTest {
 
     @Test
     void grantsOnThePrimaryWhereverItIsNamed() {
-        Plan plan = plan(server(3, "8.4.2", 2, 0), server(2, "8.4.2", 1, 1), server(1, "8.4.2", 0, 1));
+        PreparationPlan plan = plan(server(3, "8.4.2", 2, 0), server(2, "8.4.2", 1, 1), server(1, "8.4.2", 0, 1));
         assertThat(steps(plan, "SET SESSION")).containsExactly("db1: SET SESSION sql_log_bin = 1");
         assertThat(plan.steps)
-                .filteredOn(Step.AwaitSource.class::isInstance)
-                .extracting(Step::server)
+                .filteredOn(PreparationStep.AwaitSource.class::isInstance)
+                .extracting(PreparationStep::server)
                 .containsExactly(key(2), key(3));
     }
 
     @Test
     void grantsEachVersionItsOwnPrivilegesWithoutLogging() {
-        Plan plan = plan(server(1, "8.0.36", 0, 1), server(2, "8.4.2", 1, 0));
+        PreparationPlan plan = plan(server(1, "8.0.36", 0, 1), server(2, "8.4.2", 1, 0));
         assertThat(steps(plan, "SET SESSION"))
                 .containsExactly("db1: SET SESSION sql_log_bin = 0", "db2: SET SESSION sql_log_bin = 0");
         assertThat(steps(plan, "GRANT"))
@@ -124,7 +124,7 @@ class PreparePlanTest {
     /** It may be a former primary, on which a transaction would be errant. */
     @Test
     void logsNothingOnAReadOnlyPrimary() {
-        Plan plan = plan(server(1, "8.4.2", 0, 1, "read_only=ON"), server(2, "8.4.2", 1, 0));
+        PreparationPlan plan = plan(server(1, "8.4.2", 0, 1, "read_only=ON"), server(2, "8.4.2", 1, 0));
         assertThat(steps(plan, "SET")).hasSize(2).allMatch(step -> step.endsWith("sql_log_bin = 0"));
     }
 
@@ -144,20 +144,20 @@ class PreparePlanTest {
                 true,
                 Optional.empty());
 
-        assertThat(steps(Plan.of(goal, fleet), "SET"))
+        assertThat(steps(PreparationPlan.of(goal, fleet), "SET"))
                 .filteredOn(step -> step.contains("read_only"))
                 .containsExactly("db1: SET PERSIST_ONLY read_only = ON", "db1: SET GLOBAL read_only = OFF");
     }
 
     @Test
     void leavesAWritableCoPrimaryWritable() {
-        Plan plan = plan(server(1, "8.4.2", 2, 1), server(2, "8.4.2", 1, 1, "read_only=OFF"));
+        PreparationPlan plan = plan(server(1, "8.4.2", 2, 1), server(2, "8.4.2", 1, 1, "read_only=OFF"));
         assertThat(steps(plan, "SET")).containsExactly("db2: SET SESSION sql_log_bin = 1");
     }
 
     @Test
     void changesADuplicateServerIdOnTheReplica() {
-        Plan plan = plan(server(2, "8.4.2", 1, 0, "server_id=1"), server(1, "8.4.2", 0, 1));
+        PreparationPlan plan = plan(server(2, "8.4.2", 1, 0, "server_id=1"), server(1, "8.4.2", 0, 1));
         assertThat(steps(plan, "SET PERSIST server_id"))
                 .singleElement()
                 .asString()
@@ -166,16 +166,17 @@ class PreparePlanTest {
 
     @Test
     void leavesSettingsThatCanStopAReplicaToTheOperator() {
-        Plan plan = plan(server(1, "8.4.2", 0, 0, "binlog_format=STATEMENT", "replica_exec_mode=IDEMPOTENT"));
+        PreparationPlan plan =
+                plan(server(1, "8.4.2", 0, 0, "binlog_format=STATEMENT", "replica_exec_mode=IDEMPOTENT"));
         assertThat(steps(plan, "SET PERSIST")).isEmpty();
         assertThat(plan.lacks)
-                .filteredOn(lack -> lack.remedy() == Plan.Remedy.OPERATOR)
+                .filteredOn(lack -> lack.remedy() == PreparationPlan.Remedy.OPERATOR)
                 .hasSize(2);
     }
 
     @Test
     void correctsPersistedValuesThatWouldReturnAfterARestart() {
-        Plan plan = plan(server(
+        PreparationPlan plan = plan(server(
                 1,
                 "8.4.2",
                 0,
@@ -220,24 +221,24 @@ class PreparePlanTest {
 
     @Test
     void correctsAServerIdThatWouldBeADuplicateAfterARestart() {
-        Plan plan = plan(server(1, "8.4.2", 0, 1), server(2, "8.4.2", 1, 0, "persisted.server_id=1"));
+        PreparationPlan plan = plan(server(1, "8.4.2", 0, 1), server(2, "8.4.2", 1, 0, "persisted.server_id=1"));
         assertThat(steps(plan, "SET PERSIST")).containsExactly("db2: SET PERSIST_ONLY server_id = 2");
     }
 
     @Test
     void reportsTheGapThatANodeWouldFind() {
-        Plan plan = plan(
+        PreparationPlan plan = plan(
                 server(1, "8.4.2", 0, 1, "probe=gtid=" + OTHER_UUID + ":1-9"),
                 server(2, "8.4.2", 1, 0, "probe=gtid=" + OTHER_UUID + ":1-3:5-9"));
         assertThat(plan.lacks)
-                .filteredOn(lack -> lack.remedy() == Plan.Remedy.OPERATOR)
-                .extracting(Plan.Lack::server)
+                .filteredOn(lack -> lack.remedy() == PreparationPlan.Remedy.OPERATOR)
+                .extracting(PreparationPlan.Lack::server)
                 .containsExactly(key(2));
     }
 
     @Test
     void resetsNoBinaryLogThatHasGainedATransactionOrAReader() {
-        Step.Checked reset = new Step.ResetBinaryLogs(key(1), "RESET MASTER");
+        PreparationStep.Checked reset = new PreparationStep.ResetBinaryLogs(key(1), "RESET MASTER");
         Fleet planned = fleet(server(1, "8.4.2", 0, 0, "probe=gtid=1-2"));
         assertThat(reset.obstacle(planned, planned)).isEmpty();
         assertThat(reset.obstacle(planned, fleet(server(1, "8.4.2", 0, 0, "probe=gtid=1-3"))))
@@ -251,11 +252,11 @@ class PreparePlanTest {
         Server replica = server(2, "8.4.2", 1, 0, "read_only=OFF", "probe=gtid=1-2");
         Fleet planned = fleet(server(1, "8.4.2", 0, 1, "probe=gtid=1-2"), replica);
         Fleet current = fleet(server(1, "8.4.2", 0, 1, "probe=gtid=1-2", "read_only=ON"), replica);
-        assertThat(new Step.SetReplicaReadOnly(key(2)).obstacle(planned, planned))
+        assertThat(new PreparationStep.SetReplicaReadOnly(key(2)).obstacle(planned, planned))
                 .isEmpty();
-        assertThat(new Step.SetReplicaReadOnly(key(2)).obstacle(planned, current))
+        assertThat(new PreparationStep.SetReplicaReadOnly(key(2)).obstacle(planned, current))
                 .isPresent();
-        assertThat(new Step.SetPrimaryWritable(key(1)).obstacle(planned, current))
+        assertThat(new PreparationStep.SetPrimaryWritable(key(1)).obstacle(planned, current))
                 .isPresent();
     }
 

@@ -2,11 +2,11 @@ package io.quorate.app.command;
 
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.model.Grant;
-import io.quorate.model.Grant.Feature;
-import io.quorate.model.Grant.Scope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.ServerGrant;
+import io.quorate.model.ServerGrant.Feature;
+import io.quorate.model.ServerGrant.Scope;
 import io.quorate.model.TableName;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
@@ -170,10 +170,10 @@ public final class PrepareCommand implements Callable<Integer> {
             throw usage("--replicate needs the primary and at least one replica");
         }
         Set<Feature> features = features(config);
-        Map<Grant, Scope> grants = new EnumMap<>(Grant.class);
-        Grant.of(features).forEach(grant -> grants.put(grant, grant.scope()));
-        grants.replace(Grant.DRILL, schemaOf(config.get(DrillKeys.TABLE)));
-        grants.replace(Grant.WRITE_PROBE, schemaOf(config.get(TopologyKeys.WRITE_PROBE_TABLE)));
+        Map<ServerGrant, Scope> grants = new EnumMap<>(ServerGrant.class);
+        ServerGrant.of(features).forEach(grant -> grants.put(grant, grant.scope()));
+        grants.replace(ServerGrant.DRILL, schemaOf(config.get(DrillKeys.TABLE)));
+        grants.replace(ServerGrant.WRITE_PROBE, schemaOf(config.get(TopologyKeys.WRITE_PROBE_TABLE)));
         Optional<Goal.Account> replicationAccount =
                 replicates || !config.get(TopologyKeys.REPLICATION_USER).isEmpty()
                         ? Optional.of(account(
@@ -181,7 +181,7 @@ public final class PrepareCommand implements Callable<Integer> {
                                 TopologyKeys.REPLICATION_USER,
                                 TopologyKeys.REPLICATION_PASSWORD,
                                 replicationHosts,
-                                Map.of(Grant.REPLICATE, Scope.GLOBAL)))
+                                Map.of(ServerGrant.REPLICATE, Scope.GLOBAL)))
                         : Optional.empty();
         boolean usesPseudoGtid = features.contains(Feature.PSEUDO_GTID)
                 || !config.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN).isEmpty();
@@ -213,7 +213,7 @@ public final class PrepareCommand implements Callable<Integer> {
             Key<String> user,
             Key<Secret> password,
             List<String> patterns,
-            Map<Grant, Scope> grants) {
+            Map<ServerGrant, Scope> grants) {
         if (config.get(user).isEmpty() || config.get(password).isEmpty()) {
             throw usage("the configuration must set " + user.name() + " and " + password.name()
                     + "; name it with --setup or --config");

@@ -2,7 +2,7 @@ package io.quorate.jobs.rolling;
 
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
-import io.quorate.jobs.plan.rolling.CatchUp;
+import io.quorate.jobs.plan.rolling.RestartCatchUp;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingSteps;
 import io.quorate.model.Acknowledgers;
@@ -147,7 +147,7 @@ final class ReturnStep {
             Duration reasonableLag = OperationPolicy.thresholds(
                             servers.cluster().policy().values())
                     .reasonableLag();
-            if (source.filter(earlier -> CatchUp.isComplete(server, earlier, reasonableLag))
+            if (source.filter(earlier -> RestartCatchUp.isComplete(server, earlier, reasonableLag))
                     .isEmpty()) {
                 return Optional.of(replica + " has not caught up (I/O thread " + channel.ioThread() + ", lag "
                         + server.lag() + ")");

@@ -10,10 +10,10 @@ import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.RollingPlanner;
 import io.quorate.jobs.plan.rolling.RollingSteps;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.jobs.JobCluster;
@@ -83,7 +83,7 @@ public final class RollingRestart implements JobDefinition {
         try (ServerGateway gateway = gateways.forOperations(server)) {
             return gateway.lifecycle().mayRestart()
                     ? Optional.empty()
-                    : Optional.of("Quorate's account may not restart " + server + "; " + Grant.SHUTDOWN.advice()
+                    : Optional.of("Quorate's account may not restart " + server + "; " + ServerGrant.SHUTDOWN.advice()
                             + " to the account, or set RestartProcesses");
         } catch (ServerException e) {
             return Optional.of("the privileges on " + server + " cannot be read: " + e.getMessage());

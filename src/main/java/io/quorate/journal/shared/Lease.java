@@ -18,7 +18,7 @@ public record Lease(
         String successor,
         long durationMillis,
         long ownerEpoch,
-        LogPosition logEnd) {
+        SharedLogPosition logEnd) {
 
     /**
      * Whether a node with {@code LogMode: single} has opened the journal since this lease was written. If so, the
@@ -32,7 +32,7 @@ public record Lease(
         return epoch < other.epoch || (epoch == other.epoch && version < other.version);
     }
 
-    public Lease renewed(LogPosition newEnd) {
+    public Lease renewed(SharedLogPosition newEnd) {
         return new Lease(epoch, version + 1, holder, successor, durationMillis, ownerEpoch, newEnd);
     }
 

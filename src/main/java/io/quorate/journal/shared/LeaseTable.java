@@ -46,7 +46,7 @@ public final class LeaseTable {
                                 row.getString(4),
                                 row.getLong(5),
                                 row.getLong(6),
-                                new LogPosition(row.getLong(7), row.getLong(8))),
+                                new SharedLogPosition(row.getLong(7), row.getLong(8))),
                         SharedJournal.PERSISTENCE_ID)
                 .stream()
                 .findFirst()

@@ -58,7 +58,7 @@ public final class SharedJournal {
      * Reads the part of the log that follows the given position. The caller decodes it after the transaction, because
      * the server closes a connection that stays idle in a transaction.
      */
-    public Tail readAfter(LogPosition appliedPosition) {
+    public Tail readAfter(SharedLogPosition appliedPosition) {
         return store.read(session -> {
             Lease lease = LeaseTable.read(session);
             boolean isDiverged = lease.logEnd().index() < appliedPosition.index();

@@ -1,7 +1,7 @@
 package io.quorate.log.shared;
 
-import io.quorate.journal.shared.LogPosition;
 import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.shared.SharedLogPosition;
 import io.quorate.journal.store.Encoded;
 import io.quorate.journal.store.EventRow;
 import io.quorate.log.JournalState;
@@ -19,7 +19,7 @@ final class AppliedLog {
 
     private final Consumer<ReplicatedState> listener;
     private volatile JournalState journalState = JournalState.EMPTY;
-    private volatile LogPosition position = LogPosition.START;
+    private volatile SharedLogPosition position = SharedLogPosition.START;
 
     AppliedLog(Consumer<ReplicatedState> listener) {
         this.listener = listener;
@@ -29,7 +29,7 @@ final class AppliedLog {
         return journalState;
     }
 
-    LogPosition position() {
+    SharedLogPosition position() {
         return position;
     }
 
@@ -46,7 +46,7 @@ final class AppliedLog {
         advance(nextState, tail.lease().logEnd());
     }
 
-    void advance(JournalState nextState, LogPosition end) {
+    void advance(JournalState nextState, SharedLogPosition end) {
         if (!end.equals(position)) {
             journalState = nextState;
             position = end;

@@ -2,9 +2,9 @@ package io.quorate.log.shared;
 
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LeaseTable;
-import io.quorate.journal.shared.LogPosition;
 import io.quorate.journal.shared.NodeTable;
 import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.shared.SharedLogPosition;
 import io.quorate.journal.shared.SharedStore;
 import io.quorate.journal.store.JournalDamagedException;
 import io.quorate.journal.store.JournalException;
@@ -197,7 +197,7 @@ final class BackendLoop implements Runnable {
     }
 
     private void catchUp() {
-        LogPosition previousPosition = appliedLog.position();
+        SharedLogPosition previousPosition = appliedLog.position();
         SharedJournal.Tail tail = journal.readAfter(previousPosition);
         election.observe(tail.lease(), store.serverIdentity(), System.nanoTime());
         if (tail.isDiverged()) {

@@ -1,7 +1,7 @@
 package io.quorate.log.shared;
 
 import io.quorate.journal.shared.Lease;
-import io.quorate.journal.shared.LogPosition;
+import io.quorate.journal.shared.SharedLogPosition;
 import io.quorate.log.Leadership;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class Election {
 
     private final String processToken;
     private final Duration leaseDuration;
-    private Lease lease = new Lease(0, 0, "", "", 0, 0, LogPosition.START);
+    private Lease lease = new Lease(0, 0, "", "", 0, 0, SharedLogPosition.START);
     private String server = "";
     private long leaseChangedAt;
     private long highestEpoch;

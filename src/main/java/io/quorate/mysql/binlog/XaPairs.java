@@ -24,7 +24,7 @@ public final class XaPairs {
     private static final int MAX_CANDIDATES = 10_000;
 
     /** A compressed transaction, which may be a prepared part. */
-    private record Candidate(GtidSet gtid, BinlogCoordinates start) {}
+    private record CompressedTransaction(GtidSet gtid, BinlogCoordinates start) {}
 
     /**
      * The end of an XA transaction whose prepared part was not recognized.
@@ -32,13 +32,13 @@ public final class XaPairs {
      * @param candidates those since the previous such end, newest first
      * @param hasGap whether older candidates were dropped
      */
-    private record UnpairedEnd(String xid, Deque<Candidate> candidates, boolean hasGap) {}
+    private record UnpairedEnd(String xid, Deque<CompressedTransaction> candidates, boolean hasGap) {}
 
     private final Set<GtidSet> parts;
     private final Map<GtidSet, String> otherParts = new HashMap<>();
     private final Map<String, GtidSet> preparedByXid = new HashMap<>();
     private final Deque<UnpairedEnd> unpairedEnds = new ArrayDeque<>();
-    private Deque<Candidate> candidates = new ArrayDeque<>();
+    private Deque<CompressedTransaction> candidates = new ArrayDeque<>();
     private boolean hasGap;
     private String file = "";
     private long currentPosition;
@@ -63,13 +63,14 @@ public final class XaPairs {
             current = null;
             transaction.xaPart().ifPresent(part -> add(transaction.gtid(), part));
             if (event.type() == EventType.TRANSACTION_PAYLOAD) {
-                addCandidate(new Candidate(transaction.gtid(), BinlogCoordinates.binary(file, currentPosition)));
+                addCandidate(
+                        new CompressedTransaction(transaction.gtid(), BinlogCoordinates.binary(file, currentPosition)));
             }
         }
         return !parts.isEmpty();
     }
 
-    private void addCandidate(Candidate candidate) {
+    private void addCandidate(CompressedTransaction candidate) {
         candidates.addFirst(candidate);
         if (candidates.size() > MAX_CANDIDATES) {
             candidates.removeLast();
@@ -101,7 +102,7 @@ public final class XaPairs {
         Set<String> soughtXids = new HashSet<>();
         for (UnpairedEnd end : unpairedEnds) {
             soughtXids.add(end.xid());
-            for (Candidate candidate : end.candidates()) {
+            for (CompressedTransaction candidate : end.candidates()) {
                 if (!soughtXids.isEmpty()) {
                     firstStatement
                             .at(candidate.start())

@@ -7,7 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlSettings;
 import io.quorate.mysql.resolve.NameService;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.SqlErrors;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -88,7 +88,7 @@ public final class ConnectionFactory {
      * @param pendingIoListener receives a handle that interrupts the wait
      */
     public ServerConnection open(
-            InstanceKey key, Duration readTimeout, Deadline deadline, Consumer<PendingIo> pendingIoListener)
+            InstanceKey key, Duration readTimeout, CallDeadline deadline, Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
         return lastKnownAddresses.open(
                 key,
@@ -113,7 +113,7 @@ public final class ConnectionFactory {
             List<InetAddress> resolvedAddresses,
             InstanceKey key,
             Duration readTimeout,
-            Deadline deadline,
+            CallDeadline deadline,
             Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
         List<Accounts.Account> candidates = accounts.forServer(key);
@@ -174,7 +174,7 @@ public final class ConnectionFactory {
                     original.account(),
                     addresses,
                     original.readTimeout(),
-                    Deadline.in(timeout.dividedBy(2)),
+                    CallDeadline.in(timeout.dividedBy(2)),
                     original.pendingIoListener(),
                     /* isAdminInterface= */ true));
         } catch (SQLException | IOException e) {
@@ -205,7 +205,7 @@ public final class ConnectionFactory {
             Accounts.Account account,
             List<InetAddress> addresses,
             Duration readTimeout,
-            Deadline deadline,
+            CallDeadline deadline,
             Consumer<PendingIo> pendingIoListener,
             boolean isAdminInterface) {}
 
@@ -251,8 +251,8 @@ public final class ConnectionFactory {
         if (encrypted) {
             tlsBackoff.check(key);
         }
-        Duration timeout =
-                Deadline.shorter(attempt.deadline().limit(), settings.limits().connect());
+        Duration timeout = CallDeadline.shorter(
+                attempt.deadline().limit(), settings.limits().connect());
         // With several addresses, shorten the timeout so that the next address is tried before the caller gives up.
         int connectTimeoutMillis = (int) Math.max(
                 1,

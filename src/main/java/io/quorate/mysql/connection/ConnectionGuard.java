@@ -2,7 +2,7 @@ package io.quorate.mysql.connection;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class ConnectionGuard {
 
     /** Work to run on the connection. */
     public interface Call<T> {
-        T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
+        T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException;
 
         /** Whether the whole call may run twice, whatever it sends. A probe's configured queries can be any SQL. */
         default boolean isRepeatable() {
@@ -97,7 +97,7 @@ public final class ConnectionGuard {
     }
 
     public <T> T call(Duration timeout, Call<T> call) throws ServerException {
-        Deadline deadline = Deadline.in(timeout);
+        CallDeadline deadline = CallDeadline.in(timeout);
         acquireLock(deadline);
         isCancelled = false;
         try {
@@ -107,7 +107,7 @@ public final class ConnectionGuard {
         }
     }
 
-    private void acquireLock(Deadline deadline) throws ServerException {
+    private void acquireLock(CallDeadline deadline) throws ServerException {
         boolean isAcquired;
         try {
             isAcquired = lock.tryLock(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
@@ -153,8 +153,8 @@ public final class ConnectionGuard {
         while (true) {
             boolean isReused = connection != null;
             ServerConnection openConnection = ensureConnected(call, remaining);
-            Deadline deadline =
-                    Deadline.in(remaining.plus(openConnection.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
+            CallDeadline deadline =
+                    CallDeadline.in(remaining.plus(openConnection.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
             Watchdog.Guard guard = watchdog.guard(deadline.remaining().plus(call.gracePeriod()), openConnection::abort);
             openConnection.beginCall(!call.isRepeatable());
             try (guard) {
@@ -184,7 +184,7 @@ public final class ConnectionGuard {
         pendingIo = null;
         call.onReconnect();
         try {
-            openConnection = factory.open(key, readTimeout, Deadline.in(timeout), this::setPendingIo);
+            openConnection = factory.open(key, readTimeout, CallDeadline.in(timeout), this::setPendingIo);
             connection = openConnection;
             setPendingIo(openConnection.pendingIo());
 
@@ -202,7 +202,7 @@ public final class ConnectionGuard {
         }
     }
 
-    private <T> T runCall(Call<T> call, ServerConnection openConnection, Deadline deadline) throws ServerException {
+    private <T> T runCall(Call<T> call, ServerConnection openConnection, CallDeadline deadline) throws ServerException {
         try {
             T result = call.run(openConnection, deadline);
             openConnection.endTransaction();

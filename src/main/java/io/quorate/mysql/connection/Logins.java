@@ -4,7 +4,7 @@ import io.quorate.concurrent.BlockingExecutor;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.SqlErrors;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -175,7 +175,7 @@ final class Logins {
     private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
         long waitStartNanos = System.nanoTime();
-        Supplier<Duration> replyWaitTime = () -> Deadline.shorter(
+        Supplier<Duration> replyWaitTime = () -> CallDeadline.shorter(
                 login.transport().replyWaitTime(), Duration.ofNanos(System.nanoTime() - waitStartNanos));
         CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
         pendingIoListener.accept(new PendingIo(() -> interrupt.complete(true), replyWaitTime));
@@ -208,7 +208,7 @@ final class Logins {
      */
     private void awaitDone(CompletableFuture<?> login, Supplier<Duration> replyWaitTime, Duration timeout)
             throws InterruptedException, ExecutionException, SocketTimeoutException, SQLException {
-        Deadline localDeadline = Deadline.in(timeout.plus(maxLocalDelay));
+        CallDeadline localDeadline = CallDeadline.in(timeout.plus(maxLocalDelay));
         Duration totalServerWait = Duration.ZERO;
         Duration nextWait = timeout;
         while (!isDoneWithin(login, nextWait)) {

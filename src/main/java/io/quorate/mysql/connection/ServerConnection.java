@@ -5,7 +5,7 @@ import com.mysql.cj.jdbc.JdbcConnection;
 import io.quorate.connector.SessionSetup;
 import io.quorate.mysql.binlog.BinlogDump;
 import io.quorate.mysql.binlog.RawEvent;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
@@ -133,7 +133,7 @@ public final class ServerConnection implements Session {
         }
         if (System.nanoTime() - lastReplyAt > TRUSTED_IDLE_TIME.toNanos()) {
             try {
-                ping(Deadline.shorter(readTimeout, IDLE_PING_TIMEOUT).plus(roundTrip));
+                ping(CallDeadline.shorter(readTimeout, IDLE_PING_TIMEOUT).plus(roundTrip));
             } catch (SQLException e) {
                 throw staleError("the idle connection did not answer a ping");
             }
@@ -147,7 +147,7 @@ public final class ServerConnection implements Session {
 
     private void recordRoundTrip(long startedAt) {
         lastReplyAt = System.nanoTime();
-        roundTrip = Deadline.shorter(roundTrip, Duration.ofNanos(lastReplyAt - startedAt));
+        roundTrip = CallDeadline.shorter(roundTrip, Duration.ofNanos(lastReplyAt - startedAt));
     }
 
     /** The fastest exchange on this connection: an estimate of the network's round-trip time. */

@@ -1,6 +1,6 @@
 package io.quorate.mysql.jdbc;
 
-import io.quorate.model.Grant;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.TableName;
 import io.quorate.mysql.CanaryConnection;
 import io.quorate.mysql.connection.ConnectionGuard;
@@ -68,7 +68,8 @@ final class JdbcCanaryConnection implements CanaryConnection {
             String account = server.textOrEmpty("account");
             int at = account.lastIndexOf('@');
             return Optional.of("Quorate's account may not use the canary's table " + table
-                    + "; run on the primary: " + Grant.DRILL.advice(Grant.Scope.ofSchema(table.schema())) + " TO "
+                    + "; run on the primary: " + ServerGrant.DRILL.advice(ServerGrant.Scope.ofSchema(table.schema()))
+                    + " TO "
                     + SqlText.quoteWithEscapes(account.substring(0, Math.max(0, at))) + "@"
                     + SqlText.quoteWithEscapes(account.substring(at + 1)));
         }

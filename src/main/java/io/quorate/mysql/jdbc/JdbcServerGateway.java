@@ -33,7 +33,7 @@ import io.quorate.mysql.probe.ServerProfile;
 import io.quorate.mysql.probe.ServerUptime;
 import io.quorate.mysql.resolve.KnownPeers;
 import io.quorate.mysql.resolve.RegisteredNames;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SessionRunner;
@@ -175,7 +175,7 @@ final class JdbcServerGateway implements ServerGateway {
         return instance;
     }
 
-    private Instance probe(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
+    private Instance probe(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException {
         applyReload();
         netTimeoutOverride.restoreAfterInterruptedCall(connection);
         if (areVariableNamesOutdated.getAsBoolean()) {
@@ -460,7 +460,7 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     private interface CallBody<T> {
-        T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
+        T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException;
     }
 
     /** A call that discards the cached server profile and dialect whenever the connection is replaced. */
@@ -473,7 +473,7 @@ final class JdbcServerGateway implements ServerGateway {
         }
 
         @Override
-        public T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
+        public T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException {
             knownProcess.onCallStarted();
             T result = body.run(connection, deadline);
             knownProcess.onCallSucceeded();

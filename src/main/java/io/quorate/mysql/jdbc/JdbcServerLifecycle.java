@@ -1,7 +1,7 @@
 package io.quorate.mysql.jdbc;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Privileges;
+import io.quorate.model.ServerGrant;
 import io.quorate.mysql.ServerLifecycle;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
@@ -60,7 +60,7 @@ final class JdbcServerLifecycle implements ServerLifecycle {
                 session.query("SHOW GRANTS").stream()
                         .flatMap(row -> row.first().stream())
                         .toList(),
-                Grant.SHUTDOWN));
+                ServerGrant.SHUTDOWN));
     }
 
     /** Both statements use one connection, which ends with the process. */

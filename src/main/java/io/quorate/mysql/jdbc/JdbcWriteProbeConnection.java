@@ -10,7 +10,7 @@ import io.quorate.mysql.connection.ConnectionGuard;
 import io.quorate.mysql.connection.ServerConnection;
 import io.quorate.mysql.probe.BinaryLogSpace;
 import io.quorate.mysql.probe.GrowthTestSchedule;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.SqlErrors;
@@ -121,7 +121,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         }
 
         @Override
-        public WriteCheckResult run(ServerConnection connection, Deadline deadline) throws SQLException {
+        public WriteCheckResult run(ServerConnection connection, CallDeadline deadline) throws SQLException {
             Row session = connection
                     .queryAll(List.of(
                             WriteProbeTable.RESET_SQL,

@@ -1,7 +1,7 @@
 package io.quorate.mysql.jdbc;
 
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
@@ -49,7 +49,7 @@ final class PartialTransaction {
         if (drainingChannel.isEmpty() || !endsWithinTransaction(session, drainingChannel.get())) {
             return;
         }
-        Deadline deadline = Deadline.in(TIMEOUT);
+        CallDeadline deadline = CallDeadline.in(TIMEOUT);
         while (drainingChannel.isPresent() && hasCompleteTransaction(session, drainingChannel.get())) {
             if (deadline.isExpired()) {
                 return;
@@ -61,7 +61,7 @@ final class PartialTransaction {
             killCoordinator(session);
             // Wait for the channel to stop. A STOP that arrives before the coordinator has noticed the KILL would still
             // wait for a minute.
-            Deadline stopDeadline = Deadline.in(TIMEOUT);
+            CallDeadline stopDeadline = CallDeadline.in(TIMEOUT);
             while (findDrainingChannel(session).isPresent() && !stopDeadline.isExpired()) {
                 session.query("DO SLEEP(0.02)");
             }

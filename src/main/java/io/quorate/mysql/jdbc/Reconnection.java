@@ -4,7 +4,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.connection.ServerConnection;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,7 +67,7 @@ final class Reconnection {
         netTimeout.lower(connection, ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.start(connection, channel, ReplicationThreads.BOTH);
-            awaitConnected(connection, Deadline.in(THREAD_START_WAIT));
+            awaitConnected(connection, CallDeadline.in(THREAD_START_WAIT));
         } finally {
             netTimeout.restore(connection);
         }
@@ -103,7 +103,7 @@ final class Reconnection {
             return false;
         }
         commands.start(connection, channel, ReplicationThreads.IO);
-        return awaitConnected(connection, Deadline.in(timeout));
+        return awaitConnected(connection, CallDeadline.in(timeout));
     }
 
     /**
@@ -112,7 +112,7 @@ final class Reconnection {
      */
     private static boolean resetLeftoverTimeout(ServerConnection connection, long seconds, Duration timeout)
             throws SQLException {
-        Deadline deadline = Deadline.in(timeout);
+        CallDeadline deadline = CallDeadline.in(timeout);
         while (NetTimeoutOverride.isLoweredByQuorate(connection, seconds)) {
             if (deadline.isExpired()) {
                 NetTimeoutOverride.reset(connection);
@@ -123,7 +123,7 @@ final class Reconnection {
         return false;
     }
 
-    private boolean awaitConnected(ServerConnection connection, Deadline deadline) throws SQLException {
+    private boolean awaitConnected(ServerConnection connection, CallDeadline deadline) throws SQLException {
         for (int polls = 0; ; polls++) {
             Optional<ReplicationChannel> channelState =
                     statusSource.read(connection).channel(channel);

@@ -5,7 +5,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class RelayLogDrain {
 
     /** @return false on timeout; also false, without waiting, if the SQL thread is not running */
     boolean await(Session session, Duration timeout) throws SQLException {
-        Deadline deadline = Deadline.in(timeout);
+        CallDeadline deadline = CallDeadline.in(timeout);
         while (true) {
             ReplicationStatus currentStatus = statusSource.read(session);
             Optional<ReplicationChannel> channelState = currentStatus.channel(channel);
@@ -50,7 +50,7 @@ public final class RelayLogDrain {
             if (!channelState.get().sqlThread().isRunning() || deadline.isExpired()) {
                 return false;
             }
-            awaitProgress(session, channelState.get(), Deadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT));
+            awaitProgress(session, channelState.get(), CallDeadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT));
         }
     }
 

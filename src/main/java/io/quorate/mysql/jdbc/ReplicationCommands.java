@@ -10,7 +10,7 @@ import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.dialect.Dialect;
 import io.quorate.mysql.probe.ProbeScript;
 import io.quorate.mysql.probe.ServerProfile;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import io.quorate.mysql.sql.SqlErrors;
@@ -237,9 +237,9 @@ public final class ReplicationCommands {
 
     /** The wait functions of both flavors return 0 if the set was executed, and another number on timeout. */
     boolean awaitExecuted(Session session, GtidSet set, Duration timeout) throws SQLException {
-        Deadline deadline = Deadline.in(timeout);
+        CallDeadline deadline = CallDeadline.in(timeout);
         do {
-            Duration maxWait = Deadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT);
+            Duration maxWait = CallDeadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT);
             Optional<String> result = Row.firstOf(run(session, dialect -> dialect.awaitExecuted(set, maxWait)));
             if (result.isEmpty()) {
                 throw new SQLException("The server's GTID wait function returned no result for " + set.toLine());

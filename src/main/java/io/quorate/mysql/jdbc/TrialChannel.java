@@ -9,7 +9,7 @@ import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
@@ -62,7 +62,7 @@ record TrialChannel(
         netTimeout.lower(session, ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.run(session, dialect -> dialect.start(CHANNEL_NAME, ReplicationThreads.IO));
-            Deadline deadline = Deadline.in(TIMEOUT);
+            CallDeadline deadline = CallDeadline.in(TIMEOUT);
             while (!deadline.isExpired()) {
                 Optional<ReplicationError> error = status(session)
                         .map(row -> new ReplicationError(

@@ -1,6 +1,5 @@
 package io.quorate.mysql.probe;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Privileges;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ScheduledEvents.Access;
@@ -8,6 +7,7 @@ import io.quorate.model.ScheduledEvents.Event;
 import io.quorate.model.ScheduledEvents.Name;
 import io.quorate.model.ScheduledEvents.Scheduler;
 import io.quorate.model.ScheduledEvents.Status;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.sql.Row;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class EventReader {
         Privileges privileges = new Privileges(probe.rows(ProbeQuery.GRANTS).stream()
                 .flatMap(row -> row.first().stream())
                 .toList());
-        boolean canStartScheduler = !probe.version().isMariaDb() || privileges.has("SUPER", Grant.Scope.GLOBAL);
+        boolean canStartScheduler = !probe.version().isMariaDb() || privileges.has("SUPER", ServerGrant.Scope.GLOBAL);
         Scheduler scheduler = switch (probe.variables().textOrEmpty("event_scheduler")) {
             case "ON" -> Scheduler.ON;
             case "DISABLED" -> Scheduler.DISABLED;
@@ -62,9 +62,9 @@ public final class EventReader {
     }
 
     private static Access access(Privileges privileges, ServerVersion version) {
-        if (!privileges.allows(Grant.EVENTS, version)) {
+        if (!privileges.allows(ServerGrant.EVENTS, version)) {
             return Access.HIDDEN;
         }
-        return privileges.allows(Grant.DEFINER, version) ? Access.FULL : Access.READ;
+        return privileges.allows(ServerGrant.DEFINER, version) ? Access.FULL : Access.READ;
     }
 }

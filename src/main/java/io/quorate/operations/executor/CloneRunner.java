@@ -2,9 +2,9 @@ package io.quorate.operations.executor;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerGrant;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.CloneStatus;
 import io.quorate.mysql.ServerGateway;
@@ -64,7 +64,7 @@ final class CloneRunner {
                 + switch (e.errorNumber()) {
                     case 1227 -> "; GRANT that privilege to the topology account on that server";
                     case 1142 ->
-                        "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or " + Grant.CLONE_PLUGIN.advice();
+                        "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or " + ServerGrant.CLONE_PLUGIN.advice();
                     case 1126 -> "; this installation of MySQL lacks the clone plugin";
                     default -> "";
                 };

@@ -3,7 +3,7 @@ package io.quorate.operations.executor;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class ExecutionWait {
     /** Waits until the relay logs are applied. Returns why they were not; empty on success. */
     Optional<String> await(Step.AwaitRelayLogsApplied step) throws ServerException {
         Duration remainingTime = step.timeout();
-        while (!connection.awaitRelayLogsApplied(step.channel(), Deadline.shorter(remainingTime, SLICE))) {
+        while (!connection.awaitRelayLogsApplied(step.channel(), CallDeadline.shorter(remainingTime, SLICE))) {
             remainingTime = remainingTime.minus(SLICE);
             if (remainingTime.isNegative() || remainingTime.isZero() || !isApplying(step.channel())) {
                 return Optional.of("its relay logs are still not applied");
@@ -59,7 +59,7 @@ final class ExecutionWait {
     Optional<String> await(Step.AwaitExecuted step) throws ServerException {
         Duration remainingTime = step.timeout();
         int disconnectedSlices = 0;
-        while (!connection.awaitExecuted(step.set(), Deadline.shorter(remainingTime, SLICE))) {
+        while (!connection.awaitExecuted(step.set(), CallDeadline.shorter(remainingTime, SLICE))) {
             remainingTime = remainingTime.minus(SLICE);
             if (remainingTime.isNegative() || remainingTime.isZero()) {
                 return Optional.of("it has not executed the transactions yet");

@@ -561,7 +561,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call compareWithSource(ChannelStep.CompareWithSource step) {
-        return () -> new CompletenessCheck(connection, connections.to(step.source()), tasks).run(step);
+        return () -> new AttachedReplicaCheck(connection, connections.to(step.source()), tasks).run(step);
     }
 
     @Override

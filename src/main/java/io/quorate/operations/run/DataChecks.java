@@ -1,10 +1,10 @@
 package io.quorate.operations.run;
 
 import io.quorate.concurrent.Tasks;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
@@ -95,7 +95,7 @@ final class DataChecks {
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
                     "a clone copies only InnoDB tables, and the topology account cannot list all tables on " + donor,
-                    Grant.LIST_TABLES.advice() + " to the topology account, which gives no access to rows"));
+                    ServerGrant.LIST_TABLES.advice() + " to the topology account, which gives no access to rows"));
         }
         return tables.filter(tableNames -> !tableNames.isEmpty())
                 .map(tableNames -> new Refusal(

@@ -1,10 +1,10 @@
 package io.quorate.operations.run;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ServerCapabilities;
 import io.quorate.mysql.sql.ServerException;
@@ -110,31 +110,33 @@ final class DryRunChecks {
                             "load it with INSTALL PLUGIN");
         }
         boolean clones = step instanceof CloneStep.PrepareCloneDonor || step instanceof CloneStep.CloneInstance;
-        return clones && !found.hasClonePlugin() && !Privileges.includes(found.grants(), Grant.CLONE_PLUGIN)
+        return clones && !found.hasClonePlugin() && !Privileges.includes(found.grants(), ServerGrant.CLONE_PLUGIN)
                 ? refuse(
                         key + " has not loaded the clone plugin, and the topology account cannot install it",
-                        "INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or " + Grant.CLONE_PLUGIN.advice())
+                        "INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or " + ServerGrant.CLONE_PLUGIN.advice())
                 : Optional.empty();
     }
 
-    private static Optional<Grant> needOf(Step step) {
+    private static Optional<ServerGrant> needOf(Step step) {
         if (REPLICATION_STEPS.contains(step.getClass())) {
-            return Optional.of(Grant.REPLICATION);
+            return Optional.of(ServerGrant.REPLICATION);
         } else if (RELOAD_STEPS.contains(step.getClass())) {
-            return Optional.of(Grant.RELOAD);
+            return Optional.of(ServerGrant.RELOAD);
         } else if (step instanceof Step.SetReadOnly) {
-            return Optional.of(Grant.READ_ONLY);
+            return Optional.of(ServerGrant.READ_ONLY);
         } else if (step instanceof Step.SetSemiSync set) {
             return Optional.of(
-                    set.side() == Step.SetSemiSync.Side.SOURCE ? Grant.SEMI_SYNC_SOURCE : Grant.SEMI_SYNC_REPLICA);
+                    set.side() == Step.SetSemiSync.Side.SOURCE
+                            ? ServerGrant.SEMI_SYNC_SOURCE
+                            : ServerGrant.SEMI_SYNC_REPLICA);
         } else if (step instanceof BinlogStep.PurgeBinaryLogs) {
-            return Optional.of(Grant.PURGE);
+            return Optional.of(ServerGrant.PURGE);
         } else if (step instanceof ClientStep.KillQuery) {
-            return Optional.of(Grant.KILL);
+            return Optional.of(ServerGrant.KILL);
         } else if (step instanceof CloneStep.PrepareCloneDonor) {
-            return Optional.of(Grant.CLONE_DONOR);
+            return Optional.of(ServerGrant.CLONE_DONOR);
         }
-        return step instanceof CloneStep.CloneInstance ? Optional.of(Grant.CLONE_RECIPIENT) : Optional.empty();
+        return step instanceof CloneStep.CloneInstance ? Optional.of(ServerGrant.CLONE_RECIPIENT) : Optional.empty();
     }
 
     private static Optional<Refusal> refuse(String reason, String remedy) {

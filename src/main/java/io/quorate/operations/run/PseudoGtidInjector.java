@@ -1,9 +1,9 @@
 package io.quorate.operations.run;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
@@ -107,8 +107,8 @@ public final class PseudoGtidInjector {
         private void write(Instance primary, String clusterName) throws ServerException {
             Instant now = services.tasks().instant();
             if (isDue(privilegeCheckedAt, now)) {
-                if (!Privileges.includes(connection.binaryLogs().grants(), Grant.PSEUDO_GTID)) {
-                    warn("the account may not inject entries: " + Grant.PSEUDO_GTID.advice()
+                if (!Privileges.includes(connection.binaryLogs().grants(), ServerGrant.PSEUDO_GTID)) {
+                    warn("the account may not inject entries: " + ServerGrant.PSEUDO_GTID.advice()
                             + " to it, or set AutoPseudoGTID to false");
                     return;
                 }

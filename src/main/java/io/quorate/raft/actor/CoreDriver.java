@@ -10,8 +10,8 @@ import io.quorate.raft.core.Input;
 import io.quorate.raft.core.Output;
 import io.quorate.raft.core.RaftCore;
 import io.quorate.raft.core.RaftState;
+import io.quorate.raft.core.RaftTransition;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.core.Transition;
 import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.MembershipChange;
@@ -170,7 +170,7 @@ final class CoreDriver {
         if (failure.isPresent()) {
             return;
         }
-        Transition transition;
+        RaftTransition transition;
         try {
             transition = core.step(state, System.nanoTime(), input);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {

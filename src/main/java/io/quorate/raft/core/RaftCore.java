@@ -68,7 +68,7 @@ public final class RaftCore {
      * @param nowNanos monotonic; never lower than in an earlier step
      * @throws IllegalStateException if this node or a peer violates a Raft invariant; the node must then stop
      */
-    public Transition step(RaftState state, long nowNanos, Input input) {
+    public RaftTransition step(RaftState state, long nowNanos, Input input) {
         MutableState before = state.unsafeState();
         Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state.mutableCopy());
         handleInput(step, input);
@@ -189,7 +189,7 @@ public final class RaftCore {
                                 && indexed.configuration().voters().size() == 1);
     }
 
-    private Transition finish(Step step, MutableState before) {
+    private RaftTransition finish(Step step, MutableState before) {
         MutableState state = step.state;
         // A committed entry is durable on a majority, so it can be applied before it is on this node's own disk.
         Optional<Long> applyUpToIndex =
@@ -203,7 +203,7 @@ public final class RaftCore {
         }
         Invariants.check(before, state);
         Output output = step.out.build(state.token, applyUpToIndex, leadershipChange(step, before));
-        return new Transition(new RaftState(state, raftTimeouts, self, incarnation), output);
+        return new RaftTransition(new RaftState(state, raftTimeouts, self, incarnation), output);
     }
 
     private static Optional<Output.Leadership> leadershipChange(Step step, MutableState before) {

@@ -3,7 +3,7 @@ package io.quorate.log.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.journal.shared.Lease;
-import io.quorate.journal.shared.LogPosition;
+import io.quorate.journal.shared.SharedLogPosition;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class ElectionTest {
 
     private static final Duration LEASE_DURATION = Duration.ofSeconds(1);
     private static final long NANOS_PER_MS = 1_000_000;
-    private static final Lease UNOWNED_LEASE = new Lease(0, 0, "", "", 0, 0, LogPosition.START);
+    private static final Lease UNOWNED_LEASE = new Lease(0, 0, "", "", 0, 0, SharedLogPosition.START);
 
     private final Election nodeA = new Election("a", LEASE_DURATION);
     private final Election nodeB = new Election("b", LEASE_DURATION.dividedBy(10));
@@ -36,10 +36,10 @@ class ElectionTest {
 
     @Test
     void aLateRenewalKeepsTheEpochButALongOutageEndsIt() {
-        Lease renewedLease = electNodeA().renewed(LogPosition.START);
+        Lease renewedLease = electNodeA().renewed(SharedLogPosition.START);
         nodeA.onLeaseCommitted(renewedLease, 1500 * NANOS_PER_MS, 1500 * NANOS_PER_MS);
         assertThat(nodeA.isLeader(1500 * NANOS_PER_MS)).isTrue();
-        nodeA.onLeaseCommitted(renewedLease.renewed(LogPosition.START), 3400 * NANOS_PER_MS, 3500 * NANOS_PER_MS);
+        nodeA.onLeaseCommitted(renewedLease.renewed(SharedLogPosition.START), 3400 * NANOS_PER_MS, 3500 * NANOS_PER_MS);
         assertThat(nodeA.isLeader(3500 * NANOS_PER_MS)).isFalse();
         assertThat(nodeA.mayAcquire(3500 * NANOS_PER_MS)).isTrue();
         assertThat(nodeA.nextLease(0).epoch()).isEqualTo(8);

@@ -15,7 +15,7 @@ import io.quorate.mysql.connection.ConnectionFactory;
 import io.quorate.mysql.connection.ServerConnection;
 import io.quorate.mysql.connection.TlsContext;
 import io.quorate.mysql.resolve.SystemNameService;
-import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.CallDeadline;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -90,7 +90,7 @@ class ReconnectionIT {
                     new SystemNameService(),
                     new TlsContext(settings.tls()));
             ServerConnection crashedNodeConnection =
-                    connectionFactory.open(replica.key(), TIMEOUT, Deadline.in(TIMEOUT), pendingIo -> {});
+                    connectionFactory.open(replica.key(), TIMEOUT, CallDeadline.in(TIMEOUT), pendingIo -> {});
             crashedNodeConnection.query(NetTimeoutOverride.assignment("1"));
             crashedNodeConnection.close();
             try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {

@@ -39,7 +39,7 @@ final class ManualNode {
     }
 
     Output step(Input input) {
-        Transition transition = core.step(state, cluster.now, input);
+        RaftTransition transition = core.step(state, cluster.now, input);
         state = transition.state();
         Output output = transition.output();
         outputs.add(output);

@@ -158,14 +158,14 @@ class SnapshotTest {
         unbootstrappedCluster.start("b");
         ManualNode node = unbootstrappedCluster.start("a", diskWithLog(configuration("a", "b", "c"), 1, 1));
         SnapshotChunk chunk = chunk(2, snapshotMeta(9, 2), 1);
-        Transition currentTermTransition = node.core.step(
+        RaftTransition currentTermTransition = node.core.step(
                 node.state,
                 unbootstrappedCluster.now,
                 new Input.Received(id("b"), ManualCluster.incarnation("b"), chunk));
         assertThat(currentTermTransition.output().receivedSnapshotChunk()).contains(chunk);
         assertThat(currentTermTransition.state().leader()).contains(id("b"));
         assertThat(currentTermTransition.state().lastLeaderContactAtNanos()).hasValue(unbootstrappedCluster.now);
-        Transition staleTermTransition = node.core.step(
+        RaftTransition staleTermTransition = node.core.step(
                 currentTermTransition.state(),
                 unbootstrappedCluster.now,
                 new Input.Received(id("c"), ManualCluster.incarnation("c"), chunk(1, snapshotMeta(9, 2), 1)));

@@ -4,8 +4,8 @@ import io.quorate.raft.core.Input;
 import io.quorate.raft.core.Output;
 import io.quorate.raft.core.RaftCore;
 import io.quorate.raft.core.RaftState;
+import io.quorate.raft.core.RaftTransition;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.core.Transition;
 import io.quorate.raft.core.log.DurableState;
 import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Configuration;
@@ -172,7 +172,7 @@ final class RaftProcess {
     void step(Input input) {
         RaftState before = state;
         Input effectiveInput = world.bugInjector().input(before, input);
-        Transition transition;
+        RaftTransition transition;
         try {
             transition = core.step(before, machine.clock().nanos(), effectiveInput);
         } catch (RuntimeException | AssertionError e) {

@@ -29,7 +29,10 @@ public final class Mutants {
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
                     13,
-                    new Patch(FAILOVER, "Aborted.throwIfInterrupted(tasks.await(intentWriter.committed()));", "")),
+                    new Patch(
+                            FAILOVER,
+                            "FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));",
+                            "")),
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,

@@ -1,8 +1,8 @@
 package io.quorate.operations.plan.erase;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -75,7 +75,7 @@ record PermitRules(
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
                     erasure.server() + " may hold data: the topology account cannot list all its databases",
-                    Grant.LIST_TABLES.advice() + " to the topology account there, or confirm with --erase"));
+                    ServerGrant.LIST_TABLES.advice() + " to the topology account there, or confirm with --erase"));
         }
         return databases.get().stream()
                 .findFirst()

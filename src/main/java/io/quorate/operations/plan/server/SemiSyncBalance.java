@@ -19,20 +19,21 @@ import java.util.stream.Stream;
  *     then name
  * @param asynchronous the replicas with priority 0, which should never acknowledge
  */
-public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchronous) {
+public record SemiSyncBalance(List<RankedReplica> eligible, List<RankedReplica> asynchronous) {
 
     /**
      * A running replica.
      *
      * @param isSemiSyncEnabled whether replica-side semi-sync is enabled
      */
-    public record Candidate(InstanceKey key, boolean isSemiSyncEnabled, int priority, PromotionRule rule) {}
+    public record RankedReplica(InstanceKey key, boolean isSemiSyncEnabled, int priority, PromotionRule rule) {}
 
     /** Enables or disables replica-side semi-sync on one server. */
     public record SemiSyncChange(InstanceKey key, boolean enable) {}
 
-    private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingInt((Candidate c) -> -c.priority())
-            .thenComparing(Candidate::rule)
+    private static final Comparator<RankedReplica> BEST_FIRST = Comparator.comparingInt(
+                    (RankedReplica c) -> -c.priority())
+            .thenComparing(RankedReplica::rule)
             .thenComparing(c -> c.key().toString());
 
     public SemiSyncBalance {
@@ -41,8 +42,8 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     }
 
     /** The candidates may be in any order. */
-    public static SemiSyncBalance of(Collection<Candidate> candidates) {
-        List<Candidate> sorted = candidates.stream().sorted(BEST_FIRST).toList();
+    public static SemiSyncBalance of(Collection<RankedReplica> candidates) {
+        List<RankedReplica> sorted = candidates.stream().sorted(BEST_FIRST).toList();
         return new SemiSyncBalance(
                 sorted.stream().filter(c -> c.priority() > 0).toList(),
                 sorted.stream().filter(c -> c.priority() <= 0).toList());
@@ -61,10 +62,10 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
                 .toList());
     }
 
-    private static Optional<Candidate> candidate(Member member) {
+    private static Optional<RankedReplica> candidate(Member member) {
         return member.instance()
                 .map(Instance::semiSync)
-                .map(semiSync -> new Candidate(
+                .map(semiSync -> new RankedReplica(
                         member.key(), semiSync.replicaEnabled(), semiSync.priority(), member.promotionRule()));
     }
 
@@ -74,13 +75,13 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
      * their setting as far as commits need them.
      */
     public List<SemiSyncChange> changesToEnableExactly(int requiredReplicas) {
-        List<Candidate> wanted = Stream.concat(
-                        eligible.stream(), asynchronous.stream().filter(Candidate::isSemiSyncEnabled))
+        List<RankedReplica> wanted = Stream.concat(
+                        eligible.stream(), asynchronous.stream().filter(RankedReplica::isSemiSyncEnabled))
                 .limit(requiredReplicas)
                 .toList();
         return Stream.concat(eligible.stream(), asynchronous.stream())
                 .filter(candidate -> candidate.isSemiSyncEnabled() != wanted.contains(candidate))
-                .sorted(Comparator.comparing(Candidate::isSemiSyncEnabled))
+                .sorted(Comparator.comparing(RankedReplica::isSemiSyncEnabled))
                 .map(candidate -> new SemiSyncChange(candidate.key(), !candidate.isSemiSyncEnabled()))
                 .toList();
     }
@@ -95,7 +96,7 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
             return primary.sourceClients();
         }
         long probedCount = Stream.concat(eligible.stream(), asynchronous.stream())
-                .filter(Candidate::isSemiSyncEnabled)
+                .filter(RankedReplica::isSemiSyncEnabled)
                 .count();
         return (int) Math.min(primary.sourceClients(), probedCount);
     }

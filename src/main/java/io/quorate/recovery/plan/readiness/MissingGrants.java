@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.readiness;
 
-import io.quorate.model.Grant;
 import io.quorate.model.Member;
+import io.quorate.model.ServerGrant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +56,7 @@ public final class MissingGrants {
      */
     public static String statement(List<String> privileges, boolean addsProcess, String user) {
         String quotedUser = "'" + user.replace("\\", "\\\\").replace("'", "''") + "'";
-        return "GRANT " + (addsProcess ? Grant.PROCESS.mySqlNames() + ", " : "") + String.join(", ", privileges)
+        return "GRANT " + (addsProcess ? ServerGrant.PROCESS.mySqlNames() + ", " : "") + String.join(", ", privileges)
                 + " ON *.* TO " + quotedUser + "@'%';";
     }
 }

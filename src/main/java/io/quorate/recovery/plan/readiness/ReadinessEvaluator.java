@@ -10,13 +10,13 @@ import io.quorate.analysis.Facts;
 import io.quorate.analysis.ServerRole;
 import io.quorate.model.Annotations;
 import io.quorate.model.FailureSummary;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.recovery.plan.CandidateVerdict;
@@ -285,7 +285,8 @@ public final class ReadinessEvaluator {
                 "no replica is known, because the topology account may not list them: it lacks " + privileges + " on "
                         + server.key(),
                 "MySQLTopologyUser",
-                "GRANT " + Grant.PROCESS.mySqlNames() + ", " + privileges + " ON *.* to that account on the primary");
+                "GRANT " + ServerGrant.PROCESS.mySqlNames() + ", " + privileges
+                        + " ON *.* to that account on the primary");
     }
 
     /**

@@ -3,12 +3,12 @@ package io.quorate.recovery.plan.takeover;
 import io.quorate.model.BusyClient;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Downtime;
-import io.quorate.model.Grant;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.WallTime;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
@@ -263,8 +263,8 @@ final class PreFlight {
             addObstacle(
                     RefusalCode.CANNOT_REPLICATE,
                     "the account '" + pair.targetChannel().user() + "' cannot replicate from " + target.key()
-                            + ": it does not exist, or lacks " + Grant.REPLICATE.mySqlNames(),
-                    "GRANT " + Grant.REPLICATE.mySqlNames() + " to the account on that server");
+                            + ": it does not exist, or lacks " + ServerGrant.REPLICATE.mySqlNames(),
+                    "GRANT " + ServerGrant.REPLICATE.mySqlNames() + " to the account on that server");
         }
     }
 

@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
  * @param isWorthAwaiting whether to wait for a candidate that does not answer, and may be restarting
  */
 record CandidateRecheck(
-        RecoveryContext context, Topology topology, Candidate candidate, BooleanSupplier isWorthAwaiting) {
+        RecoveryContext context, Topology topology, ChosenCandidate candidate, BooleanSupplier isWorthAwaiting) {
 
     /** Short, because the cluster may have no writable server meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);

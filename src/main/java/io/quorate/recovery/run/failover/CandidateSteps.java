@@ -23,14 +23,14 @@ final class CandidateSteps {
         this.state = state;
     }
 
-    boolean run(Candidate candidate, Plan steps) throws Aborted {
+    boolean run(ChosenCandidate candidate, Plan steps) throws FailoverAborted {
         return evaluateReport(candidate, context.run(steps));
     }
 
     /**
      * Returns whether the steps succeeded. If they did not, the server on which they failed is excluded from promotion.
      */
-    boolean evaluateReport(Candidate candidate, PlanReport report) throws Aborted {
+    boolean evaluateReport(ChosenCandidate candidate, PlanReport report) throws FailoverAborted {
         state.progress.addParticipants(report);
         state.catchUpUndo.record(report);
         candidate.stepsReport = candidate.stepsReport.then(report);
@@ -40,7 +40,7 @@ final class CandidateSteps {
         ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
         recordNotPromoted(failedSteps.describeState());
         if (!candidate.isUnreadable()) {
-            Aborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
+            FailoverAborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
         }
         if (candidate.isUnreadable() || mayBeWritable(failedSteps)) {
             fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");

@@ -51,9 +51,9 @@ final class ConnectionRecheck {
      * Forces a reconnect if no replica's error is recent enough. Returns the replica that then connected to the
      * primary, if any.
      *
-     * @throws Aborted if no replica could be checked
+     * @throws FailoverAborted if no replica could be checked
      */
-    Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) throws Aborted {
+    Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) throws FailoverAborted {
         RecoveryRequest request = context.request();
         Optional<Instant> refusedAt = request.topology()
                 .member(request.failure().key())
@@ -106,7 +106,7 @@ final class ConnectionRecheck {
      * Forces the replicas to reconnect, one after another, until an attempt gives a result. Returns that replica if it
      * connected.
      */
-    private Optional<InstanceKey> forceReconnects(List<Replica> replicas) throws Aborted {
+    private Optional<InstanceKey> forceReconnects(List<Replica> replicas) throws FailoverAborted {
         for (Replica replica : replicas) {
             if (context.lease().rejectionReason().isPresent()) {
                 return Optional.empty();
@@ -118,8 +118,8 @@ final class ConnectionRecheck {
                 return isConnected.get() ? Optional.of(replica.key()) : Optional.empty();
             }
         }
-        throw new Aborted(
-                Aborted.Undo.NOTHING,
+        throw new FailoverAborted(
+                FailoverAborted.Undo.NOTHING,
                 "no replica could confirm that " + context.request().failure().key()
                         + " is down now; no replica is promoted");
     }

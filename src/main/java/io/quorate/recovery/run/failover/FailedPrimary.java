@@ -126,7 +126,7 @@ final class FailedPrimary {
      * Forces a reconnect if the replicas' connection errors may be older than the failure. Returns the evidence if that
      * shows the primary to be up.
      */
-    Optional<String> recheckReplicas(Measurement measurement, IntentWriter intent) throws Aborted {
+    Optional<String> recheckReplicas(Measurement measurement, IntentWriter intent) throws FailoverAborted {
         Optional<InstanceKey> reconnectedReplica = new ConnectionRecheck(context).run(measurement, intent);
         return reconnectedReplica.isPresent() ? evidenceOfReturn(reconnectedReplica) : Optional.empty();
     }

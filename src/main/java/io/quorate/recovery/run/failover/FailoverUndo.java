@@ -16,7 +16,7 @@ import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.UndoStore;
-import io.quorate.recovery.run.failover.Aborted.Undo;
+import io.quorate.recovery.run.failover.FailoverAborted.Undo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class FailoverUndo {
      * If this node may no longer change servers, the failover counts as interrupted, so that the next leader
      * resumes it.
      */
-    Procedure.ProcedureResult run(Aborted aborted) {
+    Procedure.ProcedureResult run(FailoverAborted aborted) {
         aborted.reasons().forEach(state::recordError);
         state.lostCandidates.forEach(this::reportReplicasOfLostCandidate);
         Optional<String> interruption = aborted.interruption();
@@ -233,22 +233,25 @@ final class FailoverUndo {
      * nothing is undone: a first attempt counts as interrupted, so that it is resumed from the servers' state, and a
      * failover that has already been resumed ends as failed.
      */
-    Aborted afterInternalError(RuntimeException error) {
+    FailoverAborted afterInternalError(RuntimeException error) {
         String reason = "internal error: " + error;
         if (context.mustStop()) {
-            return Aborted.interrupted(reason);
+            return FailoverAborted.interrupted(reason);
         }
         LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
         return switch (phaseTimer.current()) {
             case INSPECT ->
-                new Aborted(
+                new FailoverAborted(
                         request.inheritedIntent().isEmpty()
                                 ? Undo.RESTORE_WRITES
                                 : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                         reason);
-            case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
+            case FREEZE, SELECT, CATCH_UP, FENCE ->
+                new FailoverAborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
             case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
-                request.inheritedIntent().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);
+                request.inheritedIntent().isEmpty()
+                        ? FailoverAborted.interrupted(reason)
+                        : new FailoverAborted(Undo.NOTHING, reason);
         };
     }
 }

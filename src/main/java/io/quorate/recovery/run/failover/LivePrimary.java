@@ -20,7 +20,7 @@ import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.UndoStore;
-import io.quorate.recovery.run.failover.Aborted.Undo;
+import io.quorate.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,9 +86,9 @@ final class LivePrimary {
      * that cannot commit, {@code read_only} waits for the hung commits, so {@code offline_mode} is the fallback. MariaDB
      * has no such mode, and is replaced only if lossless semi-sync stops its commits.
      *
-     * @throws Aborted if the primary may still take writes and the failover is not forced
+     * @throws FailoverAborted if the primary may still take writes and the failover is not forced
      */
-    void stopWrites(PrimaryFailure failure) throws Aborted {
+    void stopWrites(PrimaryFailure failure) throws FailoverAborted {
         boolean cannotCommit = request.primaryCannotWrite();
         boolean refusesClients = request.primaryRefusesClients();
         mayBeReadOnly = true;
@@ -98,7 +98,7 @@ final class LivePrimary {
         PlanReport report =
                 context.run(cannotCommit ? planner.setReadOnlyQuickly(failure) : planner.setReadOnly(failure));
         if (report.guardRejection().isPresent()) {
-            throw Aborted.interrupted(report.guardRejection().get());
+            throw FailoverAborted.interrupted(report.guardRejection().get());
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
@@ -106,7 +106,7 @@ final class LivePrimary {
         } else if (cannotCommit) {
             stopWritesWithoutReadOnly(failure);
         } else if (refusesClients) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
                     failure.failed() + " refuses new connections but still serves existing ones, and could not be set"
                             + " read-only; no replica is promoted");
@@ -120,7 +120,7 @@ final class LivePrimary {
     }
 
     /** For a resumed promotion: the first attempt may have failed to stop the writes, or the primary may have restarted. */
-    void stopWritesAgain(PrimaryFailure failure) throws Aborted {
+    void stopWritesAgain(PrimaryFailure failure) throws FailoverAborted {
         if (!request.primaryMayBeRunning()
                 || request.primaryCannotWrite()
                 || context.probe(failure.failed(), PROBE_TIMEOUT)
@@ -130,14 +130,14 @@ final class LivePrimary {
         }
         warn(failure.failed() + " was still writable, so the successor may lack its last commits");
         PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(failure));
-        Aborted.throwIfInterrupted(report.guardRejection());
+        FailoverAborted.throwIfInterrupted(report.guardRejection());
         report.failures()
                 .forEach(steps -> warn(failure.failed() + " could not be set read-only and may still accept writes: "
                         + steps.describeState()));
     }
 
     /** Probes first, because an operator may have set the primary read-only just before forcing the failover. */
-    private void recordIfWritable(PrimaryFailure failure) throws Aborted {
+    private void recordIfWritable(PrimaryFailure failure) throws FailoverAborted {
         Instant now = context.tasks().instant();
         boolean isWritable = failure.topology()
                 .member(failure.failed())
@@ -146,12 +146,12 @@ final class LivePrimary {
                 .filter(server -> !server.isReadOnly())
                 .isPresent();
         if (isWritable) {
-            Aborted.throwIfInterrupted(
+            FailoverAborted.throwIfInterrupted(
                     new UndoStore(context).commit(failure.failed(), now, /* needsSemiSync= */ false));
         }
     }
 
-    private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws Aborted {
+    private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws FailoverAborted {
         if (failure.topology()
                 .member(failure.failed())
                 .flatMap(Member::instance)
@@ -168,7 +168,7 @@ final class LivePrimary {
         if (AcknowledgerQuorum.of(failure, context.policy()).isEmpty()
                 || !StallPolicy.needsAcknowledgementFrom(
                         failure.topology(), failure.failed(), Member::isLastCheckValid)) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
                     failure.failed()
                             + " is reachable but cannot commit, and neither read_only nor offline_mode could be set;"
@@ -180,17 +180,17 @@ final class LivePrimary {
     }
 
     /** Records {@code offline_mode} in the server's status, so that it is turned off when the server rejoins. */
-    private void recordOfflineMode(InstanceKey primary) throws Aborted {
+    private void recordOfflineMode(InstanceKey primary) throws FailoverAborted {
         Tasks tasks = context.tasks();
         Outcome outcome;
         try {
             outcome = tasks.await(new StatusWriter(context.services().log(), tasks)
                     .commit(request.uid(), primary, ServerStatus.Event.OFFLINE_MODE, ""));
         } catch (RuntimeException e) {
-            throw Aborted.interrupted("failed to record offline_mode for " + primary + ": " + e.getMessage());
+            throw FailoverAborted.interrupted("failed to record offline_mode for " + primary + ": " + e.getMessage());
         }
         if (outcome instanceof Outcome.Refused refused) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
                     primary + " is reachable but cannot commit, read_only could not be set, and offline_mode was not"
                             + " enabled because " + refused.reason() + "; no replica is promoted");

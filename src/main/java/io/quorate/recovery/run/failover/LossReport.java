@@ -31,7 +31,7 @@ final class LossReport {
     private final InstanceKey successor;
     private final List<CommitRisk> risks = new ArrayList<>();
 
-    LossReport(RecoveryContext context, PrimaryFailure failure, Candidate candidate) {
+    LossReport(RecoveryContext context, PrimaryFailure failure, ChosenCandidate candidate) {
         this.context = context;
         this.failure = failure;
         this.plan = candidate.plan;

@@ -28,7 +28,7 @@ import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
-import io.quorate.recovery.run.failover.Aborted.Undo;
+import io.quorate.recovery.run.failover.FailoverAborted.Undo;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +46,7 @@ import java.util.concurrent.CompletionStage;
  * positions.
  *
  * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the
- * replicas and selects a candidate again; or it throws {@link Aborted}, which {@link FailoverUndo} handles.
+ * replicas and selects a candidate again; or it throws {@link FailoverAborted}, which {@link FailoverUndo} handles.
  *
  * <p>If the old primary comes back before the candidate's replication is reset, the failover is aborted. If it comes
  * back later, it is set read-only before the candidate becomes writable.
@@ -89,7 +89,7 @@ public final class PrimaryFailover implements Procedure {
     public Optional<RecoveryRecord.Result> refusal() {
         if (!QueryRetry.isNeeded(state.failure.topology(), state.failure.failed(), context.policy())
                 && planner.prepare(state.failure) instanceof Refusal refusal) {
-            Aborted.reasonsFor(refusal).forEach(state::recordError);
+            FailoverAborted.reasonsFor(refusal).forEach(state::recordError);
             return Optional.of(state.progress.failureResult());
         }
         return Optional.empty();
@@ -106,7 +106,7 @@ public final class PrimaryFailover implements Procedure {
         phaseTimer.start();
         try {
             return failOver();
-        } catch (Aborted aborted) {
+        } catch (FailoverAborted aborted) {
             return undo.run(aborted);
         } catch (RuntimeException e) {
             return undo.run(undo.afterInternalError(e));
@@ -115,8 +115,8 @@ public final class PrimaryFailover implements Procedure {
         }
     }
 
-    private ProcedureResult failOver() throws Aborted {
-        Optional<Candidate> alreadyPromoted = resumption.findPromotedCandidate();
+    private ProcedureResult failOver() throws FailoverAborted {
+        Optional<ChosenCandidate> alreadyPromoted = resumption.findPromotedCandidate();
         if (alreadyPromoted.isPresent()) {
             alreadyPromoted.get().isInherited = true;
             livePrimary.stopWritesAgain(state.failure);
@@ -132,7 +132,7 @@ public final class PrimaryFailover implements Procedure {
         releaseSemiSyncWaits();
         AcknowledgerRecheck.awaitReconnects(context, state.failure);
 
-        Candidate candidate;
+        ChosenCandidate candidate;
         do {
             freeze();
             candidate = select();
@@ -143,7 +143,7 @@ public final class PrimaryFailover implements Procedure {
     // Inspect
 
     /** Reads the replicas, checks that the primary is still down, and plans the freeze. */
-    private void inspect() throws Aborted {
+    private void inspect() throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.INSPECT);
         state.failure =
                 state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
@@ -174,7 +174,7 @@ public final class PrimaryFailover implements Procedure {
             throw primaryBackBeforeFreeze(evidence.get());
         }
         if (preparation instanceof Refusal refusal) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     refusal);
         }
@@ -185,12 +185,12 @@ public final class PrimaryFailover implements Procedure {
     }
 
     /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
-    private void awaitIntent() throws Aborted {
-        Aborted.throwIfInterrupted(tasks.await(intentWriter.committed()));
+    private void awaitIntent() throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));
     }
 
     /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
-    private void stopWritesOnLivePrimary() throws Aborted {
+    private void stopWritesOnLivePrimary() throws FailoverAborted {
         if (request.primaryMayBeRunning()) {
             livePrimary.stopWrites(state.failure);
             state.failure = new LastCommitWait(context, planner).await(state.failure, livePrimary.hasStoppedWrites());
@@ -212,7 +212,7 @@ public final class PrimaryFailover implements Procedure {
     // Freeze
 
     /** Stops the replicas' I/O threads and reads their positions, which are then final. */
-    private void freeze() throws Aborted {
+    private void freeze() throws FailoverAborted {
         do {
             phaseTimer.enter(FailoverPhase.FREEZE);
             Set<InstanceKey> notApplyingReplicas = new HashSet<>(state.blockedReplicas.keySet());
@@ -221,7 +221,7 @@ public final class PrimaryFailover implements Procedure {
                     .withoutRelayLogWait(notApplyingReplicas)
                     .planWithout(state.measurement.failures().keySet()));
             state.progress.addParticipants(report);
-            Aborted.throwIfInterrupted(report.guardRejection());
+            FailoverAborted.throwIfInterrupted(report.guardRejection());
             state.measurement =
                     state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement));
@@ -234,24 +234,24 @@ public final class PrimaryFailover implements Procedure {
      * Chooses the candidate. If waiting for a blocked replica would give a better candidate, waits and then freezes the
      * replicas again.
      */
-    private Candidate select() throws Aborted {
+    private ChosenCandidate select() throws FailoverAborted {
         while (true) {
             phaseTimer.enter(FailoverPhase.SELECT);
             PlanResult decision = planner.decide(state.failure, state.measurement);
             if (decision instanceof Refusal refusal) {
                 if (!canAwaitIoThreads()) {
-                    throw new Aborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
+                    throw new FailoverAborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
                 }
                 awaitIoThreadsInNextFreeze("no other replica may be promoted");
             } else if (decision instanceof RecoveryPlan plan && !waitForBetterCandidate(plan)) {
-                return new Candidate(plan);
+                return new ChosenCandidate(plan);
             }
             freeze();
         }
     }
 
     /** Returns false if the plan should be carried out now. */
-    private boolean waitForBetterCandidate(RecoveryPlan plan) throws Aborted {
+    private boolean waitForBetterCandidate(RecoveryPlan plan) throws FailoverAborted {
         Optional<String> reason = blockedCandidates
                 .reasonToAwaitIoThreads(state.failure, plan, state.measurement)
                 .or(() -> livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
@@ -293,7 +293,7 @@ public final class PrimaryFailover implements Procedure {
     // Catch up
 
     /** The candidate applies its relay logs and fetches the transactions that only other replicas have. */
-    private boolean catchUp(Candidate candidate) throws Aborted {
+    private boolean catchUp(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.CATCH_UP);
         unavailableTransactions.remember(state.measurement);
         // Propose the intent now; its commit is awaited just before the promotion.
@@ -355,14 +355,14 @@ public final class PrimaryFailover implements Procedure {
      * Waits for the fencing of an isolated primary, runs the fencing hooks, and checks once more that the old primary
      * is down. Always returns true or throws.
      */
-    private boolean fence(Candidate candidate) throws Aborted {
+    private boolean fence(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.FENCE);
         if (!livePrimary.hasStoppedWrites()) {
             oldPrimary.waitForIsolatedPrimaryToBeFenced(state.measurement);
         }
         Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
         if (veto.isPresent()) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
                             + "; restarting the replicas' I/O threads; no replica is promoted");
@@ -374,7 +374,7 @@ public final class PrimaryFailover implements Procedure {
     // Promote
 
     /** Checks that the candidate has executed everything that the replicas received, then resets its replication. */
-    private boolean promote(Candidate candidate) throws Aborted {
+    private boolean promote(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.PROMOTE);
         InstanceKey key = candidate.key();
         Plan readPlan = Plan.of(Stage.of(
@@ -397,19 +397,19 @@ public final class PrimaryFailover implements Procedure {
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
                 && planner.needsOperatorForKnownLoss(state.failure)) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
         }
         if (candidate.lossDescription.isPresent()
                 && context.policy().constraints().refusesKnownLoss()) {
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
                     candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
-        Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
-        Aborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
+        FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
         state.resetCandidates.add(key);
         return candidateSteps.run(candidate, candidate.plan.promotion());
     }
@@ -420,9 +420,9 @@ public final class PrimaryFailover implements Procedure {
      * Makes the candidate writable. If a server answers at the old primary's address by now, that server is set
      * read-only first.
      */
-    private boolean makeWritable(Candidate candidate) throws Aborted {
+    private boolean makeWritable(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
-        Aborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
         if (candidate.plan.makeWritable().isEmpty() || candidate.restartLoss.isPresent()) {
             return true;
         }
@@ -430,11 +430,11 @@ public final class PrimaryFailover implements Procedure {
             context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
             state.hasPrimaryReturnedLate = true;
             PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
-            Aborted.throwIfInterrupted(report.guardRejection());
+            FailoverAborted.throwIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
                 state.recordError("replication stays stopped on "
                         + state.measurement.positions().keySet());
-                throw new Aborted(
+                throw new FailoverAborted(
                         Undo.NOTHING,
                         report.failures().get(0).describeState() + "; " + candidate.key()
                                 + " stays read-only with replication reset, because the old primary may still accept"
@@ -462,7 +462,7 @@ public final class PrimaryFailover implements Procedure {
      * writable is fenced. An old primary that has returned meanwhile may have taken writes, and rules out a
      * second attempt.
      */
-    private PlanReport finishAfterUnknownEffect(Candidate candidate, PlanReport report) {
+    private PlanReport finishAfterUnknownEffect(ChosenCandidate candidate, PlanReport report) {
         state.progress.addParticipants(report);
         return new CandidateRecheck(context, state.failure.topology(), candidate, () -> isOnlyChoice(candidate))
                 .remainingSteps(report)
@@ -475,7 +475,7 @@ public final class PrimaryFailover implements Procedure {
     }
 
     /** Whether giving up the candidate would leave the cluster without a primary. */
-    private boolean isOnlyChoice(Candidate candidate) {
+    private boolean isOnlyChoice(ChosenCandidate candidate) {
         return !request.primaryMayBeRunning()
                 && state.measurement.positions().containsKey(candidate.key())
                 && planner.decide(state.failure, state.measurement.withFailure(candidate.key(), "it is unreachable"))
@@ -485,7 +485,7 @@ public final class PrimaryFailover implements Procedure {
 
     // Repoint
 
-    private ProcedureResult repoint(Candidate candidate) {
+    private ProcedureResult repoint(ChosenCandidate candidate) {
         phaseTimer.enter(FailoverPhase.REPOINT);
         candidate.lossDescription.ifPresent(context::record);
         CompletionStage<List<String>> unmeasuredServerCheck =
@@ -520,15 +520,15 @@ public final class PrimaryFailover implements Procedure {
 
     // Early exits
 
-    private static void abortIfPrimaryIsBack(Optional<String> evidence) throws Aborted {
+    private static void abortIfPrimaryIsBack(Optional<String> evidence) throws FailoverAborted {
         if (evidence.isPresent()) {
             throw primaryBackAfterFreeze(evidence.get());
         }
     }
 
     /** Aborts the failover, because continuing would lose what the primary has committed since its return. */
-    private static Aborted primaryBackAfterFreeze(String evidence) {
-        return new Aborted(
+    private static FailoverAborted primaryBackAfterFreeze(String evidence) {
+        return new FailoverAborted(
                 Undo.RESTART_REPLICAS,
                 "the primary came back while the replicas' I/O threads were stopped: " + evidence
                         + "; restarting the I/O threads; no replica is promoted");
@@ -538,12 +538,12 @@ public final class PrimaryFailover implements Procedure {
      * Aborts the failover before it has stopped any replica. If it resumes an interrupted recovery, the replicas are
      * restarted anyway, because that recovery may have stopped them.
      */
-    private Aborted primaryBackBeforeFreeze(String evidence) {
+    private FailoverAborted primaryBackBeforeFreeze(String evidence) {
         return request.inheritedIntent().isEmpty()
-                ? new Aborted(
+                ? new FailoverAborted(
                         Undo.NOTHING,
                         "the primary came back before anything was done: " + evidence + "; nothing was changed")
-                : new Aborted(
+                : new FailoverAborted(
                         Undo.RESTART_REPLICAS,
                         "the primary came back: " + evidence
                                 + "; restarting the replicas' I/O threads; no replica is promoted");

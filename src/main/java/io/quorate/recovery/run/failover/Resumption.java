@@ -30,7 +30,7 @@ import io.quorate.recovery.run.IntentWriter;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.ReplicaMoves;
-import io.quorate.recovery.run.failover.Aborted.Undo;
+import io.quorate.recovery.run.failover.FailoverAborted.Undo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ final class Resumption {
     }
 
     /** Returns the interrupted recovery's candidate if replication has already been reset on that candidate. */
-    Optional<Candidate> findPromotedCandidate() throws Aborted {
+    Optional<ChosenCandidate> findPromotedCandidate() throws FailoverAborted {
         Optional<RecoveryIntent> inheritedIntent = request.inheritedIntent();
         Optional<InstanceKey> chosenSuccessor = inheritedIntent.flatMap(RecoveryIntent::successor);
         if (chosenSuccessor.isEmpty()) {
@@ -116,7 +116,7 @@ final class Resumption {
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
         state.measurement = measurement.withBlockages(
                 Blockages.findAndRecord(measurement.positions().values(), context));
-        Candidate promotedCandidate = new Candidate(new CompletionPlanner(context.policy())
+        ChosenCandidate promotedCandidate = new ChosenCandidate(new CompletionPlanner(context.policy())
                 .plan(
                         state.failure,
                         successor,
@@ -219,8 +219,8 @@ final class Resumption {
     }
 
     /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
-    private Instance probeAfterFence(Instance candidate) throws Aborted {
-        Aborted.throwIfInterrupted(tasks.await(intent.committed()));
+    private Instance probeAfterFence(Instance candidate) throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(tasks.await(intent.committed()));
         try (FenceAttempts.FenceLock lock =
                 context.services().activity().fences().acquireLock(candidate.key(), tasks)) {
             return probeCandidate(candidate.key()).orElse(candidate);
@@ -287,7 +287,8 @@ final class Resumption {
         }
     }
 
-    private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inheritedIntent) throws Aborted {
+    private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inheritedIntent)
+            throws FailoverAborted {
         state.progress.addParticipant(candidate);
         state.hasAbandonedPromotion = true;
         abortIfCandidateHasReplicas(candidate, inheritedIntent);
@@ -299,7 +300,7 @@ final class Resumption {
      * Handles a candidate that could not be made writable. If the candidate is unreachable, it is being fenced, and
      * another replica may be promoted. If it is still reachable, the failover is aborted.
      */
-    void abandonPromotion(InstanceKey candidate) throws Aborted {
+    void abandonPromotion(InstanceKey candidate) throws FailoverAborted {
         state.progress.addParticipant(candidate);
         state.hasAbandonedPromotion = true;
         if (state.lostCandidates.contains(candidate) && !state.fencedCandidates.contains(candidate)) {
@@ -308,7 +309,7 @@ final class Resumption {
         }
         if (!state.progress.lostReplicas().containsKey(candidate)) {
             state.freeze = planner.freezeOfInterruptedRecovery(state.failure);
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.RESTART_REPLICAS,
                     candidate
                             + " stays read-only with replication reset, and may have transactions that the other replicas"
@@ -321,7 +322,8 @@ final class Resumption {
      * Aborts this recovery if replicas already point at the unreachable candidate that the interrupted recovery had
      * chosen. That candidate had become the primary, so replacing it requires a new failover.
      */
-    private void abortIfCandidateHasReplicas(InstanceKey candidate, RecoveryIntent inheritedIntent) throws Aborted {
+    private void abortIfCandidateHasReplicas(InstanceKey candidate, RecoveryIntent inheritedIntent)
+            throws FailoverAborted {
         List<Instance> replicas = probeStoppedReplicas(inheritedIntent);
         if (hasReplicas(candidate, replicas)) {
             replicas.stream()
@@ -337,7 +339,7 @@ final class Resumption {
                 state.unreachableSuccessor = Optional.of(candidate);
                 state.resetCandidates.remove(candidate);
             }
-            throw new Aborted(
+            throw new FailoverAborted(
                     Undo.NOTHING,
                     candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
                             + " this recovery to allow another failover");

@@ -37,9 +37,10 @@ final class UnmeasuredServers {
     private final RecoveryContext context;
     private final PrimaryFailure failure;
     private final Measurement measurement;
-    private final Candidate successor;
+    private final ChosenCandidate successor;
 
-    UnmeasuredServers(RecoveryContext context, PrimaryFailure failure, Measurement measurement, Candidate successor) {
+    UnmeasuredServers(
+            RecoveryContext context, PrimaryFailure failure, Measurement measurement, ChosenCandidate successor) {
         this.context = context;
         this.failure = failure;
         this.measurement = measurement;

@@ -149,7 +149,7 @@ final class PlannedTakeover implements Procedure {
             revokeIfRolledBackMeanwhile();
             context.record(plan.target() + " is writable; writes were unavailable for "
                     + outage.elapsed().toMillis() + " ms");
-        } catch (Aborted aborted) {
+        } catch (TakeoverAborted aborted) {
             return new TakeoverUndo(context, plan, policy, preflight, runner, this::releaseProxies)
                     .run(aborted, writeOutage, hasDisabledEvents);
         }
@@ -168,7 +168,7 @@ final class PlannedTakeover implements Procedure {
 
     // Preparation: the primary still accepts writes.
 
-    private void awaitFormerLeaders() throws Aborted {
+    private void awaitFormerLeaders() throws TakeoverAborted {
         Optional<Duration> wait = WriteRestore.remainingTimeOfFormerLeaders(context.services(), plan.primary(), policy);
         if (wait.isPresent()) {
             context.record("waiting " + wait.get().toMillis()
@@ -197,50 +197,50 @@ final class PlannedTakeover implements Procedure {
      * Stores the target and the replicas to be moved in the Raft log, so that the next leader can finish or roll back
      * the takeover if this node dies.
      */
-    private void storeIntent() throws Aborted {
+    private void storeIntent() throws TakeoverAborted {
         RecoveryIntent intent = new RecoveryIntent(plan.pausedReplicas(), Optional.of(plan.target()));
         abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the takeover's intent"));
         abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
     }
 
-    private void moveReplicasBelowTarget() throws Aborted {
+    private void moveReplicasBelowTarget() throws TakeoverAborted {
         for (Plan move : plan.movesBeforeSwitch()) {
             abortIfPreempted();
             PlanReport report = runner.run(move);
             abortIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
-                throw new Aborted(
+                throw new TakeoverAborted(
                         "not all replicas could be moved: " + String.join("; ", TakeoverStepRunner.failures(report)));
             }
         }
     }
 
-    private void recheckBeforeWriteOutage() throws Aborted {
+    private void recheckBeforeWriteOutage() throws TakeoverAborted {
         Optional<String> obstacle = preflight.recheck(context, plan);
         abortIfPreempted();
         if (obstacle.isPresent()) {
-            throw new Aborted("writes were not stopped: " + obstacle.get());
+            throw new TakeoverAborted("writes were not stopped: " + obstacle.get());
         }
     }
 
     /** Runs before the write outage, because {@code super_read_only} forbids {@code ALTER EVENT}. */
-    private void disableEvents() throws Aborted {
+    private void disableEvents() throws TakeoverAborted {
         hasDisabledEvents = true;
         PlanReport report = runner.runAndReport(plan.events().disablePlan());
         abortIfInterrupted(report.guardRejection());
         if (!report.failures().isEmpty()) {
-            throw new Aborted("writes were not stopped: scheduled events could not be disabled");
+            throw new TakeoverAborted("writes were not stopped: scheduled events could not be disabled");
         }
     }
 
     /** Lets the applications' open connections finish while the primary is still writable. New connections wait. */
-    private void holdProxies() throws Aborted {
+    private void holdProxies() throws TakeoverAborted {
         proxies = context.services().activity().proxiesOf(plan.primary());
         proxies.expect(plan.target());
         List<String> failures = proxies.holdAndDrain(context);
         if (!failures.isEmpty()) {
             abortIfInterrupted(context.lease().rejectionReason());
-            throw new Aborted("writes were not stopped: " + String.join("; ", failures));
+            throw new TakeoverAborted("writes were not stopped: " + String.join("; ", failures));
         }
     }
 
@@ -260,7 +260,7 @@ final class PlannedTakeover implements Procedure {
     }
 
     /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
-    private Optional<GtidSet> setPrimaryReadOnly() throws Aborted {
+    private Optional<GtidSet> setPrimaryReadOnly() throws TakeoverAborted {
         PlanReport report = runner.run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
         // If the step was interrupted, the statement was never sent, so there are no writes to restore.
         abortIfInterrupted(report.guardRejection());
@@ -269,29 +269,31 @@ final class PlannedTakeover implements Procedure {
     }
 
     /** Waits until the target has applied all the primary's transactions, and verifies that it has. */
-    private Cutover catchUp(Optional<GtidSet> executed, Deadline outage) throws Aborted {
+    private Cutover catchUp(Optional<GtidSet> executed, Deadline outage) throws TakeoverAborted {
         try {
             if (plan.isByGtid() && executed.isPresent()) {
                 abortIfFailed(runner.run(plan.catchUp(executed.get(), outage.remaining())));
             } else {
                 BinlogCoordinates primaryBinlogEnd = binlogEnd(plan.primary())
-                        .orElseThrow(() -> new Aborted("the binlog coordinates of " + plan.primary() + " are unknown"));
+                        .orElseThrow(() ->
+                                new TakeoverAborted("the binlog coordinates of " + plan.primary() + " are unknown"));
                 abortIfFailed(runner.run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
             }
             if (executed.isPresent()) {
                 Optional<String> missingTransactions =
                         new TargetChecks(context, plan).missingTransactions(executed.get(), QUERY_TIMEOUT);
                 if (missingTransactions.isPresent()) {
-                    throw new Aborted(missingTransactions.get());
+                    throw new TakeoverAborted(missingTransactions.get());
                 }
             }
             if (new TargetChecks(context, plan).hasPrimaryBecomeWritable(outage)) {
-                throw new Aborted(plan.primary() + " became writable again while " + plan.target() + " caught up");
+                throw new TakeoverAborted(
+                        plan.primary() + " became writable again while " + plan.target() + " caught up");
             }
             return new Cutover(executed, plan.isByGtid() ? Optional.empty() : binlogEnd(plan.target()));
         } catch (ServerException | TimeoutException | RuntimeException e) {
             // Even an internal error must not leave the cluster without a writable server.
-            throw new Aborted(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            throw new TakeoverAborted(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         }
     }
 
@@ -299,10 +301,11 @@ final class PlannedTakeover implements Procedure {
         return TimedQuery.run(context, server, QUERY_TIMEOUT, ServerGateway::readBinlogEnd);
     }
 
-    private void makeTargetWritable(Deadline outage) throws Aborted {
+    private void makeTargetWritable(Deadline outage) throws TakeoverAborted {
         if (outage.isExpired()) {
-            throw new Aborted(plan.target() + " applied all transactions, but exceeded the write outage limit of "
-                    + outage.limit().toMillis() + " ms");
+            throw new TakeoverAborted(
+                    plan.target() + " applied all transactions, but exceeded the write outage limit of "
+                            + outage.limit().toMillis() + " ms");
         }
         StepGuard deadlineGuard = () ->
                 outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
@@ -314,8 +317,8 @@ final class PlannedTakeover implements Procedure {
         if (failedSteps.isPresent()) {
             ReplicationStatus target = new TargetChecks(context, plan)
                     .readTarget()
-                    .orElseThrow(() -> new Aborted(
-                            Aborted.Kind.TARGET_MAY_BE_WRITABLE,
+                    .orElseThrow(() -> new TakeoverAborted(
+                            TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE,
                             failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
                                     + " is writable, so " + plan.primary()
                                     + " stays read-only"));
@@ -347,7 +350,7 @@ final class PlannedTakeover implements Procedure {
      * A node that is paused after its last check of the lease makes the target writable too late: the next leader may
      * have rolled the takeover back. Setting the target read-only again is a fence, and needs no lease.
      */
-    private void revokeIfRolledBackMeanwhile() throws Aborted {
+    private void revokeIfRolledBackMeanwhile() throws TakeoverAborted {
         if (context.lease().rejectionReason().isPresent()
                 && new TargetChecks(context, plan).isReplicaOfWritablePrimary()) {
             Step fence =
@@ -357,8 +360,9 @@ final class PlannedTakeover implements Procedure {
                             "Set " + plan.target() + " read-only again",
                             ServerSteps.of(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, fence))),
                     StepGuard.ALLOW_ALL);
-            throw new Aborted(
-                    Aborted.Kind.INTERRUPTED, plan.primary() + " became writable while this node was not the leader");
+            throw new TakeoverAborted(
+                    TakeoverAborted.Kind.INTERRUPTED,
+                    plan.primary() + " became writable while this node was not the leader");
         }
     }
 
@@ -438,16 +442,16 @@ final class PlannedTakeover implements Procedure {
 
     // Reasons to abort.
 
-    private void abortIfPreempted() throws Aborted {
+    private void abortIfPreempted() throws TakeoverAborted {
         Optional<String> reason = context.preemption();
         if (reason.isPresent()) {
-            throw new Aborted("cancelled before writes were stopped: " + reason.get());
+            throw new TakeoverAborted("cancelled before writes were stopped: " + reason.get());
         }
     }
 
-    private static void abortIfInterrupted(Optional<String> reason) throws Aborted {
+    private static void abortIfInterrupted(Optional<String> reason) throws TakeoverAborted {
         if (reason.isPresent()) {
-            throw new Aborted(Aborted.Kind.INTERRUPTED, reason.get());
+            throw new TakeoverAborted(TakeoverAborted.Kind.INTERRUPTED, reason.get());
         }
     }
 
@@ -455,15 +459,15 @@ final class PlannedTakeover implements Procedure {
      * Aborts if a step failed during the write outage. A lost lease counts as an ordinary failure here, because writes
      * must be restored even without the lease.
      */
-    private void abortIfFailed(PlanReport report) throws Aborted {
+    private void abortIfFailed(PlanReport report) throws TakeoverAborted {
         Optional<ServerStepsReport> failedSteps = report.abortingFailure();
         if (failedSteps.isPresent()) {
             boolean isPending = report.servers().stream()
                     .filter(steps -> steps.key().equals(plan.primary()))
                     .flatMap(steps -> steps.failure().stream())
                     .anyMatch(step -> step.outcome().isEffectUnknown());
-            throw new Aborted(
-                    isPending ? Aborted.Kind.PRIMARY_STATEMENT_PENDING : Aborted.Kind.FAILED,
+            throw new TakeoverAborted(
+                    isPending ? TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING : TakeoverAborted.Kind.FAILED,
                     failedSteps.get().describeState());
         }
     }

@@ -47,19 +47,19 @@ final class TakeoverUndo {
     /**
      * @param writeOutage null if the statement that sets the primary read-only was not attempted
      */
-    ProcedureResult run(Aborted aborted, @Nullable Deadline writeOutage, boolean hasDisabledEvents) {
+    ProcedureResult run(TakeoverAborted aborted, @Nullable Deadline writeOutage, boolean hasDisabledEvents) {
         String reason = aborted.reason();
-        if (aborted.kind() == Aborted.Kind.INTERRUPTED) {
+        if (aborted.kind() == TakeoverAborted.Kind.INTERRUPTED) {
             return interrupted(reason);
         }
-        if (aborted.kind() == Aborted.Kind.TARGET_MAY_BE_WRITABLE) {
+        if (aborted.kind() == TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE) {
             return new ProcedureResult(
                     runner.fail(reason + ". " + new UndoStore(context).deferTakeover(context.startedAt())),
                     Optional.empty());
         }
         if (writeOutage != null) {
             reason = new WriteRestore(context, plan, runner.progress(), writeOutage)
-                    .run(reason, aborted.kind() == Aborted.Kind.PRIMARY_STATEMENT_PENDING);
+                    .run(reason, aborted.kind() == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING);
             if (!ResumedTakeover.mayContinue(context)) {
                 return interrupted(reason);
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSync;
-import io.quorate.operations.plan.server.SemiSyncBalance.Candidate;
+import io.quorate.operations.plan.server.SemiSyncBalance.RankedReplica;
 import io.quorate.operations.plan.server.SemiSyncBalance.SemiSyncChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class SemiSyncBalanceTest {
 
-    private static Candidate candidate(String host, boolean isSemiSyncEnabled, int priority) {
-        return new Candidate(new InstanceKey(host, 3306), isSemiSyncEnabled, priority, PromotionRule.NEUTRAL);
+    private static RankedReplica candidate(String host, boolean isSemiSyncEnabled, int priority) {
+        return new RankedReplica(new InstanceKey(host, 3306), isSemiSyncEnabled, priority, PromotionRule.NEUTRAL);
     }
 
     private static SemiSyncBalance balanceOf(boolean... semiSyncEnabled) {
-        List<Candidate> candidates = new ArrayList<>();
+        List<RankedReplica> candidates = new ArrayList<>();
         for (int i = 0; i < semiSyncEnabled.length; i++) {
             candidates.add(candidate("db" + (i + 1), semiSyncEnabled[i], 10));
         }
@@ -36,7 +36,7 @@ class SemiSyncBalanceTest {
 
     @Test
     void exactModeEnablesExactlyTheRequiredReplicaCount() {
-        List<Candidate> candidates =
+        List<RankedReplica> candidates =
                 new ArrayList<>(balanceOf(true, false, true, false).eligible());
         candidates.add(candidate("report", true, 0));
         assertThat(SemiSyncBalance.of(candidates).changesToEnableExactly(2))
@@ -87,10 +87,10 @@ class SemiSyncBalanceTest {
 
     @Test
     void priorityTakesPrecedenceOverThePromotionRule() {
-        List<Candidate> candidates = List.of(
-                new Candidate(new InstanceKey("db1", 3306), false, 1, PromotionRule.PREFER),
-                new Candidate(new InstanceKey("db2", 3306), false, 3, PromotionRule.MUST_NOT),
-                new Candidate(new InstanceKey("db3", 3306), false, 2, PromotionRule.NEUTRAL));
+        List<RankedReplica> candidates = List.of(
+                new RankedReplica(new InstanceKey("db1", 3306), false, 1, PromotionRule.PREFER),
+                new RankedReplica(new InstanceKey("db2", 3306), false, 3, PromotionRule.MUST_NOT),
+                new RankedReplica(new InstanceKey("db3", 3306), false, 2, PromotionRule.NEUTRAL));
         assertThat(SemiSyncBalance.of(candidates).eligible())
                 .extracting(candidate -> candidate.key().host())
                 .containsExactly("db2", "db3", "db1");
@@ -98,10 +98,10 @@ class SemiSyncBalanceTest {
 
     @Test
     void equalPrioritiesAreOrderedByRuleThenName() {
-        List<Candidate> candidates = List.of(
+        List<RankedReplica> candidates = List.of(
                 candidate("db2", false, 5),
                 candidate("db1", false, 5),
-                new Candidate(new InstanceKey("db3", 3306), false, 5, PromotionRule.PREFER));
+                new RankedReplica(new InstanceKey("db3", 3306), false, 5, PromotionRule.PREFER));
         assertThat(SemiSyncBalance.of(candidates).eligible())
                 .extracting(candidate -> candidate.key().host())
                 .containsExactly("db3", "db1", "db2");

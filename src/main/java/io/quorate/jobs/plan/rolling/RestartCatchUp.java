@@ -6,9 +6,9 @@ import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
 
 /** Decides whether a restarted replica has caught up. */
-public final class CatchUp {
+public final class RestartCatchUp {
 
-    private CatchUp() {}
+    private RestartCatchUp() {}
 
     /**
      * A lag of zero proves nothing right after a restart, because the I/O thread may have fetched nothing yet. So the

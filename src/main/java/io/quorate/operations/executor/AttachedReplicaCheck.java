@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
  * backlog can take hours, so a replica that is still catching up at the time limit passes if it has made progress and
  * has skipped no transaction.
  */
-final class CompletenessCheck {
+final class AttachedReplicaCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CompletenessCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AttachedReplicaCheck.class);
 
     private final ServerGateway replica;
     private final ServerGateway source;
     private final Tasks tasks;
 
-    CompletenessCheck(ServerGateway replica, ServerGateway source, Tasks tasks) {
+    AttachedReplicaCheck(ServerGateway replica, ServerGateway source, Tasks tasks) {
         this.replica = replica;
         this.source = source;
         this.tasks = tasks;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class CompletenessCheckTest {
+class AttachedReplicaCheckTest {
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
@@ -22,7 +22,7 @@ class CompletenessCheckTest {
     }
 
     private static Optional<String> runCompletenessCheck(FakeServers servers, Duration timeout) throws ServerException {
-        return new CompletenessCheck(
+        return new AttachedReplicaCheck(
                         servers.forOperations(key("db2")), servers.forOperations(key("db1")), new ManualTasks())
                 .run(new ChannelStep.CompareWithSource(key("db2"), "", key("db1"), timeout));
     }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * The table of everything that Quorate's account may need on a monitored server. {@code quorate prepare} grants from
  * it, checks and error messages take their names from it, and the manual's table is generated from it.
  */
-public enum Grant {
+public enum ServerGrant {
     PROCESS(Feature.CORE, "PROCESS", "PROCESS", "Find replicas and blocked sessions"),
     REPLICATE(Feature.CORE, "REPLICATION SLAVE", "REPLICATION SLAVE", "List replicas and read binary logs"),
     SOURCE_STATUS(Feature.CORE, "REPLICATION CLIENT", "BINLOG MONITOR", "Read the binary log position"),
@@ -124,14 +124,14 @@ public enum Grant {
     private final String purpose;
 
     /** The names are those of the newest versions, and empty where the flavor needs no privilege. */
-    Grant(Feature feature, String mySqlNames, String mariaDbNames, String purpose) {
+    ServerGrant(Feature feature, String mySqlNames, String mariaDbNames, String purpose) {
         this.feature = feature;
         this.mySqlNames = mySqlNames;
         this.mariaDbNames = mariaDbNames;
         this.purpose = purpose;
     }
 
-    public static List<Grant> of(Set<Feature> features) {
+    public static List<ServerGrant> of(Set<Feature> features) {
         return Arrays.stream(values())
                 .filter(grant -> features.contains(grant.feature))
                 .toList();

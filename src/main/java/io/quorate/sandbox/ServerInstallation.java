@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param libraries folder for {@code LD_LIBRARY_PATH}, if the system lacks some libraries
  * @param shareFolder folder with the error messages and, for MariaDB, the scripts of the system tables
  */
-record Installation(
+record ServerInstallation(
         ServerDistribution distribution,
         int version,
         Path baseFolder,
@@ -24,7 +24,7 @@ record Installation(
         Optional<Path> libraries,
         Path shareFolder) {
 
-    Installation {
+    ServerInstallation {
         loader = List.copyOf(loader);
     }
 
@@ -43,8 +43,8 @@ record Installation(
         return program;
     }
 
-    Installation withLibraries(Path folder) {
-        return new Installation(
+    ServerInstallation withLibraries(Path folder) {
+        return new ServerInstallation(
                 distribution, version, baseFolder, executable, loader, Optional.of(folder), shareFolder);
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The replica that is being promoted. */
-final class Candidate {
+final class ChosenCandidate {
     RecoveryPlan plan;
 
     /** Describes transactions that this candidate can no longer get; see {@link UnavailableTransactions}. */
@@ -38,7 +38,7 @@ final class Candidate {
     /** Every step of this attempt so far. */
     PlanReport stepsReport = new PlanReport(List.of(), Map.of());
 
-    Candidate(RecoveryPlan plan) {
+    ChosenCandidate(RecoveryPlan plan) {
         this.plan = plan;
     }
 

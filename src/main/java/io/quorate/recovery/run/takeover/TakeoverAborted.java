@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.takeover;
 
 /** Ends a planned takeover before the point of no return. */
-final class Aborted extends Exception {
+final class TakeoverAborted extends Exception {
 
     enum Kind {
         /** Everything is undone. */
@@ -19,11 +19,11 @@ final class Aborted extends Exception {
     private final Kind kind;
     private final String reason;
 
-    Aborted(String reason) {
+    TakeoverAborted(String reason) {
         this(Kind.FAILED, reason);
     }
 
-    Aborted(Kind kind, String reason) {
+    TakeoverAborted(Kind kind, String reason) {
         super(reason, null, false, false);
         this.kind = kind;
         this.reason = reason;

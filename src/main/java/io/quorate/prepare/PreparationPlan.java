@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** What the servers lack, and the steps that supply it. The planners fill it in turn. */
-final class Plan {
+final class PreparationPlan {
 
     /** How something that a server lacks is supplied. */
     enum Remedy {
@@ -24,10 +24,10 @@ final class Plan {
     record Lack(InstanceKey server, Remedy remedy, String text) {}
 
     final List<Lack> lacks = new ArrayList<>();
-    final List<Step> steps = new ArrayList<>();
+    final List<PreparationStep> steps = new ArrayList<>();
 
     /** Checks that need to wait for the servers. They change nothing, and must pass before the plan is shown. */
-    final List<Step> preconditions = new ArrayList<>();
+    final List<PreparationStep> preconditions = new ArrayList<>();
 
     /** The servers that {@code --replicate} makes replicas. */
     final Set<InstanceKey> joining = new HashSet<>();
@@ -41,10 +41,10 @@ final class Plan {
     /** Each server's complete options, so that a later option file can replace an earlier one. */
     final Map<InstanceKey, Map<String, String>> options = new LinkedHashMap<>();
 
-    private Plan() {}
+    private PreparationPlan() {}
 
-    static Plan of(Goal goal, Fleet fleet) {
-        Plan plan = new Plan();
+    static PreparationPlan of(Goal goal, Fleet fleet) {
+        PreparationPlan plan = new PreparationPlan();
         new IdentityCheck(goal, fleet, plan).check();
         new AccountPlanner(goal, fleet, plan).plan();
         new SettingPlanner(goal, fleet, plan).plan();
@@ -61,7 +61,7 @@ final class Plan {
     }
 
     void run(Server server, String sql) {
-        steps.add(new Step.Statement(server.key(), sql));
+        steps.add(new PreparationStep.Statement(server.key(), sql));
     }
 
     void option(Server server, String variable, String value) {

@@ -1,4 +1,4 @@
 package io.quorate.raft.core;
 
 /** The result of a step: the next state, and the actions that the caller must carry out. */
-public record Transition(RaftState state, Output output) {}
+public record RaftTransition(RaftState state, Output output) {}

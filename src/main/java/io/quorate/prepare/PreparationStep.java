@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** One action on one server. */
-sealed interface Step {
+sealed interface PreparationStep {
 
     InstanceKey server();
 
@@ -21,25 +21,25 @@ sealed interface Step {
     }
 
     /** Observes a channel, and changes nothing. */
-    sealed interface Watch extends Step {
+    sealed interface Watch extends PreparationStep {
         String channel();
 
         InstanceKey source();
     }
 
     /** Runs only if a new reading of all servers shows no obstacle. */
-    sealed interface Checked extends Step {
+    sealed interface Checked extends PreparationStep {
         Optional<String> obstacle(Fleet planned, Fleet current);
     }
 
     /** @param sql differs from the text only if it contains a password */
-    record Statement(InstanceKey server, String text, Secret sql) implements Step {
+    record Statement(InstanceKey server, String text, Secret sql) implements PreparationStep {
         Statement(InstanceKey server, String sql) {
             this(server, sql, Secret.of(sql));
         }
     }
 
-    record AwaitGtidTransactions(InstanceKey server) implements Step {
+    record AwaitGtidTransactions(InstanceKey server) implements PreparationStep {
         @Override
         public String text() {
             return "-- wait until no transaction without a GTID is running";
@@ -123,5 +123,6 @@ sealed interface Step {
     }
 
     /** See {@link GtidSwitch}. */
-    record SwitchToGtids(InstanceKey server, Channel channel, InstanceKey source, String text) implements Step {}
+    record SwitchToGtids(InstanceKey server, Channel channel, InstanceKey source, String text)
+            implements PreparationStep {}
 }

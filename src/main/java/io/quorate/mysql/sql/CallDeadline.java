@@ -3,18 +3,18 @@ package io.quorate.mysql.sql;
 import java.time.Duration;
 
 /** The time by which a call must have ended. */
-public final class Deadline {
+public final class CallDeadline {
 
     private final long expiryNanos;
     private final Duration limit;
 
-    private Deadline(Duration limit) {
+    private CallDeadline(Duration limit) {
         this.limit = limit;
         this.expiryNanos = System.nanoTime() + limit.toNanos();
     }
 
-    public static Deadline in(Duration limit) {
-        return new Deadline(limit);
+    public static CallDeadline in(Duration limit) {
+        return new CallDeadline(limit);
     }
 
     /** Never negative. */

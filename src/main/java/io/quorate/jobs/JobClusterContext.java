@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** One job's access to one cluster, during one leadership. */
-class ClusterContext implements JobContext {
+class JobClusterContext implements JobContext {
 
     static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -41,7 +41,7 @@ class ClusterContext implements JobContext {
     private final boolean endsOnCancel;
 
     /** @param endsOnCancel false for work that must also run once the job is cancelled */
-    ClusterContext(Assignment assignment, boolean endsOnCancel) {
+    JobClusterContext(Assignment assignment, boolean endsOnCancel) {
         this.assignment = assignment;
         this.tasks = assignment.services().recovery().tasks();
         this.endsOnCancel = endsOnCancel;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Ends a {@link PrimaryFailover} without a new primary, and names what is safe to undo. */
-final class Aborted extends Exception {
+final class FailoverAborted extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -32,15 +32,15 @@ final class Aborted extends Exception {
     private final transient List<String> reasons;
     private final transient Optional<String> interruption;
 
-    Aborted(Undo undo, String reason) {
+    FailoverAborted(Undo undo, String reason) {
         this(undo, List.of(reason), Optional.empty());
     }
 
-    Aborted(Undo undo, Refusal refusal) {
+    FailoverAborted(Undo undo, Refusal refusal) {
         this(undo, reasonsFor(refusal), Optional.empty());
     }
 
-    private Aborted(Undo undo, List<String> reasons, Optional<String> interruption) {
+    private FailoverAborted(Undo undo, List<String> reasons, Optional<String> interruption) {
         super(String.join("; ", reasons), null, false, false);
         this.undo = undo;
         this.reasons = reasons;
@@ -51,11 +51,11 @@ final class Aborted extends Exception {
      * For a failover that lost its leader lease or was cancelled. This node must not change servers any more, so
      * nothing is undone.
      */
-    static Aborted interrupted(String reason) {
-        return new Aborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
+    static FailoverAborted interrupted(String reason) {
+        return new FailoverAborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
     }
 
-    static void throwIfInterrupted(Optional<String> reason) throws Aborted {
+    static void throwIfInterrupted(Optional<String> reason) throws FailoverAborted {
         if (reason.isPresent()) {
             throw interrupted(reason.get());
         }
