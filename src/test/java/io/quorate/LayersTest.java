@@ -34,6 +34,13 @@ class LayersTest {
 
     /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = """
+            text:
+            regex:
+            concurrent:
+            dns:
+            tls:
+            connector:
+            kv:
             settings: model
             config.hooks: model
             hooks: config
@@ -148,9 +155,11 @@ class LayersTest {
         if (!packageName.startsWith("io.quorate.")) {
             return "";
         }
-        String[] parts = packageName.substring("io.quorate.".length()).split("\\.", -1);
-        String twoLevelName = parts.length > 1 ? parts[0] + "." + parts[1] : parts[0];
-        return ALLOWED_IMPORTS.containsKey(twoLevelName) ? twoLevelName : parts[0];
+        String name = packageName.substring("io.quorate.".length());
+        while (name.contains(".") && !ALLOWED_IMPORTS.containsKey(name)) {
+            name = name.substring(0, name.lastIndexOf('.'));
+        }
+        return name;
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.LongTestSlices;
+import io.quorate.app.upgrade.ReleasedClasses;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import io.quorate.statemachine.Formats;
@@ -64,7 +65,7 @@ class RollingUpgradeIT {
         Path jar = Path.of(System.getProperty("quorate.previous"), "target", "quorate.jar");
         try (URLClassLoader release =
                 new URLClassLoader(new URL[] {jar.toUri().toURL()}, ClassLoader.getPlatformClassLoader())) {
-            return release.loadClass(Formats.class.getName())
+            return ReleasedClasses.load(release, Formats.class.getName())
                     .getField("CURRENT")
                     .getInt(null);
         } catch (ClassNotFoundException firstRelease) {

@@ -99,7 +99,7 @@ public final class StoreRecorder {
         }
         Path dataDirectory = folder.resolve("data");
         Files.write(dataDirectory.resolve(ReleasedStore.STATE_FILE), (byte[])
-                invoke(releasedClass("statemachine.StateCodec"), "encode", invoke(readModel, "state")));
+                invoke(releasedClass("consensus.statemachine.StateCodec"), "encode", invoke(readModel, "state")));
         if (store.isMysql()) {
             Files.write(dataDirectory.resolve(ReleasedStore.DUMP_FILE), dump(store.schema()));
         }
@@ -322,7 +322,7 @@ public final class StoreRecorder {
     }
 
     private Class<?> releasedClass(String name) throws ClassNotFoundException {
-        return releaseClassLoader.loadClass("io.quorate." + name);
+        return ReleasedClasses.load(releaseClassLoader, "io.quorate." + name);
     }
 
     /** @param target an object, or a class for a static method */
