@@ -718,7 +718,7 @@
               <includes>
                 <include>io/quorate/client/**</include>
                 <include>io/quorate/cli/**</include>
-                <include>io/quorate/text/**</include>
+                <include>io/quorate/base/text/**</include>
               </includes>
             </configuration>
           </execution>

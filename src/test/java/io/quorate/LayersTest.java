@@ -27,25 +27,25 @@ class LayersTest {
 
     /** Shared base packages. All other layers except client, cli, jdbc and raft.core may import them. */
     private static final Set<String> COMMON_PACKAGES =
-            Set.of("model", "concurrent", "dns", "tls", "settings", "config.hooks");
+            Set.of("model", "base.concurrent", "base.dns", "base.tls", "config.keys", "config.hooks");
 
     /** Layers that wire the application together. They may import any layer. */
     private static final Set<String> WIRING_LAYERS = Set.of("app", "demo");
 
     /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */
     private static final Map<String, Set<String>> ALLOWED_IMPORTS = """
-            text:
-            regex:
-            concurrent:
-            dns:
-            tls:
-            connector:
-            kv:
-            settings: model
+            base.text:
+            base.regex:
+            base.concurrent:
+            base.dns:
+            base.tls:
+            adapters.connector:
+            adapters.kv:
+            config.keys: model
             config.hooks: model
-            hooks: config
-            mysql: connector
-            journal: connector
+            adapters.hooks: config
+            adapters.mysql: adapters.connector
+            journal: adapters.connector
             analysis:
             operations.plan:
             recovery.plan: analysis operations.plan
@@ -54,24 +54,24 @@ class LayersTest {
             policy: analysis operations.plan recovery.plan statemachine
             log: statemachine raft.core raft.actor journal
             raft.actor: raft.core journal
-            probing: mysql
+            probing: adapters.mysql
             audit: statemachine log
-            operations: operations.plan mysql statemachine log audit
-            recovery.run: analysis operations.plan recovery.plan policy statemachine hooks kv mysql operations log audit
+            operations: operations.plan adapters.mysql statemachine log audit
+            recovery.run: analysis operations.plan recovery.plan policy statemachine adapters.hooks adapters.kv adapters.mysql operations log audit
             readmodel: analysis statemachine log
             reconcile.plan: analysis operations.plan recovery.plan policy statemachine
-            reconcile: reconcile.plan analysis operations.plan recovery.plan policy statemachine mysql operations recovery.run \
+            reconcile: reconcile.plan analysis operations.plan recovery.plan policy statemachine adapters.mysql operations recovery.run \
             readmodel log audit
-            supervision: config analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
+            supervision: config analysis operations.plan recovery.plan policy statemachine adapters.mysql adapters.hooks probing recovery.run \
             operations readmodel audit log reconcile reconcile.plan
-            proxy: config connector statemachine
-            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit mysql operations
+            proxy: config adapters.connector statemachine
+            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit adapters.mysql operations
             jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
-            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine hooks mysql operations \
+            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine adapters.hooks adapters.mysql operations \
             recovery.run readmodel log audit proxy
             discovery: statemachine log readmodel supervision
             publishing: statemachine readmodel
-            publishing.external: publishing config hooks kv log readmodel recovery.run statemachine
+            publishing.external: publishing config adapters.hooks adapters.kv log readmodel recovery.run statemachine
             api: jobs.plan analysis operations.plan recovery.plan policy statemachine readmodel log
             service: config analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing \
             jobs.plan proxy
@@ -88,7 +88,7 @@ class LayersTest {
             alerts.plan: statemachine
             alerts: alerts.plan service statemachine log
             setup: config service
-            prepare: mysql operations.plan
+            prepare: adapters.mysql operations.plan
             sandbox: setup
             cli: client
             jdbc: client
@@ -98,7 +98,7 @@ class LayersTest {
 
     private static final List<String> PURE_LAYERS = List.of(
             "model",
-            "regex",
+            "base.regex",
             "analysis",
             "operations.plan",
             "recovery.plan",
@@ -141,8 +141,9 @@ class LayersTest {
 
     private static boolean isAllowed(String layer, String target) {
         if (WIRING_LAYERS.contains(layer)
-                || target.equals("text")
-                || (target.equals("regex") && !Set.of("client", "cli", "jdbc").contains(layer))) {
+                || target.equals("base.text")
+                || (target.equals("base.regex")
+                        && !Set.of("client", "cli", "jdbc").contains(layer))) {
             return true;
         }
         if (COMMON_PACKAGES.contains(target) && !COMMON_PACKAGES.contains(layer)) {
@@ -216,8 +217,8 @@ class LayersTest {
                             "java.nio.file..",
                             "org.slf4j..",
                             "akka..",
-                            "io.quorate.concurrent..",
-                            "io.quorate.tls..")
+                            "io.quorate.base.concurrent..",
+                            "io.quorate.base.tls..")
                     .allowEmptyShould(true)
                     .check(classes);
         }
@@ -277,14 +278,15 @@ class LayersTest {
         for (JavaClass origin : classes) {
             boolean changesServers = origin.getAccessesFromSelf().stream().anyMatch(access -> {
                 JavaClass target = access.getTargetOwner();
-                return target.getPackageName().equals("io.quorate.mysql")
+                return target.getPackageName().equals("io.quorate.adapters.mysql")
                         ? gateways.contains(target.getSimpleName())
                                 && !reads.matcher(access.getName()).matches()
                                 && !(access instanceof JavaFieldAccess)
                         : target.isEquivalentTo(PlanExecutor.class) || target.isEquivalentTo(ForcedReadOnly.class);
             });
             if (changesServers
-                    && !origin.getName().matches("io\\.quorate\\.(mysql|operations\\.executor|app\\.warmup)\\..*")) {
+                    && !origin.getName()
+                            .matches("io\\.quorate\\.(adapters\\.mysql|operations\\.executor|app\\.warmup)\\..*")) {
                 senders.add(origin.getName().replaceAll(".*\\.|\\$.*", ""));
             }
         }
@@ -321,9 +323,9 @@ class LayersTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(
-                        "io.quorate.mysql..",
-                        "io.quorate.kv..",
-                        "io.quorate.hooks..",
+                        "io.quorate.adapters.mysql..",
+                        "io.quorate.adapters.kv..",
+                        "io.quorate.adapters.hooks..",
                         "io.quorate.sandbox..",
                         "io.quorate.api..",
                         "io.quorate.client..",

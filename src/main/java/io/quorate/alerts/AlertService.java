@@ -4,7 +4,7 @@ import io.quorate.alerts.QuorumLossReporters.Stance;
 import io.quorate.alerts.plan.AlertEngine;
 import io.quorate.alerts.plan.Delivery;
 import io.quorate.alerts.send.DeliveryException;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.peer.PeerChannel;

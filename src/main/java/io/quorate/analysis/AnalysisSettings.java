@@ -1,11 +1,11 @@
 package io.quorate.analysis;
 
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Values;
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,8 +8,8 @@ import static io.quorate.analysis.DiagnosisCode.REPLICA_AWAITS_SEMI_SYNC;
 import static io.quorate.analysis.DiagnosisCode.WRITABLE_REPLICA;
 import static io.quorate.analysis.Rule.rule;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.PrimaryRole;
-import io.quorate.text.Plurals;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.quorate.audit;
 
-import io.quorate.concurrent.ProcessStarter;
+import io.quorate.base.concurrent.ProcessStarter;
 import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.AuditChange.Entry;
 import java.io.BufferedWriter;

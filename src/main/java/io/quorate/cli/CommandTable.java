@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.text.Suggestion;
+import io.quorate.base.text.Suggestion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

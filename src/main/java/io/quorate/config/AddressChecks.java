@@ -1,13 +1,13 @@
 package io.quorate.config;
 
+import io.quorate.config.keys.AgentKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.HostPattern;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.InstanceKey;
-import io.quorate.settings.AgentKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.HostPattern;
-import io.quorate.settings.Key;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.TopologyKeys;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.config;
 
-import static io.quorate.settings.AlertKeys.ALERT_RECEIVERS;
-import static io.quorate.settings.AlertKeys.ALERT_SOURCE;
-import static io.quorate.settings.AlertKeys.ALERT_WEB_URL;
+import static io.quorate.config.keys.AlertKeys.ALERT_RECEIVERS;
+import static io.quorate.config.keys.AlertKeys.ALERT_SOURCE;
+import static io.quorate.config.keys.AlertKeys.ALERT_WEB_URL;
 
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.model.alerts.Receiver;
-import io.quorate.tls.TlsContexts;
 import java.nio.file.Path;
 
 /** Checks the settings of alerts beyond their syntax, so that a mistake is not first noticed during an incident. */

@@ -1,6 +1,8 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.regex.UserPattern;
+import io.quorate.base.text.Suggestion;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.Receiver;
@@ -8,8 +10,6 @@ import io.quorate.model.alerts.Receiver.Login;
 import io.quorate.model.alerts.Receiver.MailTls;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.regex.UserPattern;
-import io.quorate.text.Suggestion;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

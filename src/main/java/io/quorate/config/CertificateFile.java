@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.settings.AlertKeys;
-import io.quorate.settings.ProxyKeys;
+import io.quorate.config.keys.AlertKeys;
+import io.quorate.config.keys.ProxyKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

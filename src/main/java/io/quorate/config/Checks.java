@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.settings.Key;
+import io.quorate.config.keys.Key;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.dns.NameLookups;
+import io.quorate.base.dns.NameLookups;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.text.Suggestion;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.KeyType;
+import io.quorate.config.keys.Origin;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.Status;
 import io.quorate.model.Secret;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
-import io.quorate.settings.KeyType;
-import io.quorate.settings.Origin;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.Status;
-import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package io.quorate.config;
 
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.HookKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.Values;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.HookKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.Values;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
-import io.quorate.settings.Status;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

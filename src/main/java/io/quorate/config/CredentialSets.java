@@ -1,7 +1,7 @@
 package io.quorate.config;
 
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.Secret;
-import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package io.quorate.config;
 
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.Secret;
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.TopologyKeys;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.quorate.config;
 
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.DrillKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.TableName;
 import io.quorate.model.jobs.DrillSchedule;
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.DrillKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
 import java.util.List;
 
 /** Checks the backend settings, the write probe table and the MySQL client certificates. */

@@ -1,12 +1,12 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.text.Suggestion;
 import io.quorate.config.Substitution.Rule;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookOptions;
 import io.quorate.config.hooks.OnFailure;
 import io.quorate.model.Secret;
-import io.quorate.text.Suggestion;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

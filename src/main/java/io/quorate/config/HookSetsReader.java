@@ -1,9 +1,9 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.text.Suggestion;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.text.Suggestion;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;

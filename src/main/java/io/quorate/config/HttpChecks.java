@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.ProcessKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProcessKeys;
 
 /** Checks HTTP security and metrics settings. A protection that is requested but cannot work is an error. */
 final class HttpChecks {

@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.ProcessKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.ProcessKeys;
 import java.util.Optional;
 
 /** Checks the Graphite address and remote JMX. */

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.settings.HostPattern;
+import io.quorate.config.keys.HostPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;

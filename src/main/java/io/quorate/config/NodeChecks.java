@@ -1,10 +1,10 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

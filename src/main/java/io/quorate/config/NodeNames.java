@@ -1,8 +1,8 @@
 package io.quorate.config;
 
 import io.quorate.config.Finding.Severity;
-import io.quorate.settings.Key;
-import io.quorate.settings.RaftKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RaftKeys;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Files;

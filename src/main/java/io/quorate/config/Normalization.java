@@ -1,16 +1,16 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.PseudoGtidKeys;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.PseudoGtidKeys;
+import io.quorate.config.keys.PublishingKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

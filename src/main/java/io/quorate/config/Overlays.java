@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.ProcessKeys;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.ProcessKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.quorate.config;
 
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.PseudoGtidKeys;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
 

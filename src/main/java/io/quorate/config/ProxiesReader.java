@@ -1,11 +1,11 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.regex.UserPattern;
+import io.quorate.base.text.Suggestion;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.regex.UserPattern;
-import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
-import io.quorate.settings.Reload;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.Reload;
 import java.util.ArrayList;
 import java.util.List;
 

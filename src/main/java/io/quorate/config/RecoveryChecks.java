@@ -1,10 +1,10 @@
 package io.quorate.config;
 
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.HookKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.HookKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 

@@ -1,9 +1,9 @@
 package io.quorate.config;
 
 import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.UserKeys;
 import io.quorate.model.Secret;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.UserKeys;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;

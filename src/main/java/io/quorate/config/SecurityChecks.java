@@ -1,11 +1,11 @@
 package io.quorate.config;
 
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.PublishingKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.util.List;
 import java.util.stream.Stream;
 

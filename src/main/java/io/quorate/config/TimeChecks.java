@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 
 /** Checks that related durations are consistent. */
 final class TimeChecks {

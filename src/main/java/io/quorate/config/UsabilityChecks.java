@@ -1,10 +1,10 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

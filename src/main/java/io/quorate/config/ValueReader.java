@@ -1,11 +1,11 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.regex.UserPattern;
 import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.KeyType;
 import io.quorate.model.Secret;
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.Key;
-import io.quorate.settings.KeyType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

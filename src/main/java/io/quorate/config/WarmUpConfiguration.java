@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.quorate.discovery;
 
-import io.quorate.concurrent.Scheduler;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Scheduler;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;

@@ -1,6 +1,7 @@
 package io.quorate.findings;
 
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;
@@ -13,7 +14,6 @@ import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.quorate.findings;
 
 import io.quorate.analysis.Diagnosis;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -16,8 +18,6 @@ import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;

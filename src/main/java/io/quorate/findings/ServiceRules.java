@@ -1,5 +1,7 @@
 package io.quorate.findings;
 
+import io.quorate.config.keys.AlertKeys;
+import io.quorate.config.keys.ProxyKeys;
 import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
@@ -12,8 +14,6 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.PublishingStatus;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.UnmatchedFilterEntry;
-import io.quorate.settings.AlertKeys;
-import io.quorate.settings.ProxyKeys;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

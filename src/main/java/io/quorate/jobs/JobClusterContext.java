@@ -1,7 +1,7 @@
 package io.quorate.jobs;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;

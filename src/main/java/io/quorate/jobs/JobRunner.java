@@ -1,6 +1,6 @@
 package io.quorate.jobs;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;

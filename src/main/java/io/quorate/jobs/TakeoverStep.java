@@ -1,6 +1,6 @@
 package io.quorate.jobs;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.jobs.plan.TakeoverTargets;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -1,6 +1,6 @@
 package io.quorate.model;
 
-import io.quorate.regex.UserPattern;
+import io.quorate.base.regex.UserPattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.PatternSyntaxException;

@@ -1,7 +1,7 @@
 package io.quorate.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.text.Plurals;
+import io.quorate.base.text.Plurals;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,8 @@
 package io.quorate.policy;
 
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.config.keys.Values;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.settings.Values;
 
 /**
  * The effective settings of one replication cluster.

@@ -1,12 +1,12 @@
 package io.quorate.policy;
 
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Values;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

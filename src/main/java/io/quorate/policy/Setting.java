@@ -1,14 +1,14 @@
 package io.quorate.policy;
 
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.DrillKeys;
+import io.quorate.config.keys.HookKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.jobs.DrillSchedule;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.DrillKeys;
-import io.quorate.settings.HookKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

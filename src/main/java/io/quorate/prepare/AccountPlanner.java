@@ -1,12 +1,12 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.WriteProbeTable;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Privileges;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerGrant.Privilege;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.WriteProbeTable;
-import io.quorate.mysql.sql.SqlText;
 import io.quorate.prepare.Goal.Account;
 import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.AccountName;

@@ -1,14 +1,14 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.CallDeadline;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.operations.plan.MissingTransactions;
 import java.sql.SQLException;
 import java.time.Duration;

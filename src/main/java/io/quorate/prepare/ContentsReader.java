@@ -1,13 +1,13 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.TableName;
-import io.quorate.mysql.sql.Row;
-import io.quorate.mysql.sql.Session;
-import io.quorate.mysql.sql.SqlErrors;
-import io.quorate.mysql.sql.SqlText;
 import io.quorate.prepare.Server.AccountName;
 import io.quorate.prepare.Server.Definition;
 import io.quorate.prepare.Server.Definition.Kind;

@@ -1,10 +1,10 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerGrant;
-import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
-import io.quorate.mysql.WriteProbeTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

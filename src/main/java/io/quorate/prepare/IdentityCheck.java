@@ -1,9 +1,9 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
-import io.quorate.mysql.sql.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

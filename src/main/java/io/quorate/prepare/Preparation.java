@@ -1,10 +1,10 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.Accounts;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.Accounts;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.SqlErrors;
 import io.quorate.prepare.PreparationPlan.Lack;
 import io.quorate.prepare.PreparationPlan.Remedy;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.SourceChange.Positioning;
+import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.model.Secret;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.SourceChange.Positioning;
-import io.quorate.mysql.dialect.Dialect;
 import io.quorate.prepare.PreparationPlan.Remedy;
 import io.quorate.prepare.Server.Channel;
 import io.quorate.prepare.Server.Definition.Kind;

@@ -1,13 +1,13 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.dialect.Dialect;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
-import io.quorate.mysql.dialect.Dialect;
-import io.quorate.mysql.sql.SqlText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

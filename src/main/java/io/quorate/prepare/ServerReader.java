@@ -1,19 +1,19 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.Accounts;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.dialect.Dialect;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerGrant.Scope;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
-import io.quorate.mysql.Accounts;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.dialect.Dialect;
-import io.quorate.mysql.sql.Row;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.Session;
-import io.quorate.mysql.sql.SqlErrors;
-import io.quorate.mysql.sql.SqlText;
 import io.quorate.prepare.Server.AccountName;
 import io.quorate.prepare.Server.Channel;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.SettingRule;
-import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.prepare.PreparationPlan.Remedy;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.quorate.prepare;
 
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.sql.CallDeadline;
-import io.quorate.mysql.sql.Row;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.probing;
 
+import io.quorate.adapters.mysql.WriteProbeConnection;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.WriteCheckResult;
-import io.quorate.mysql.WriteProbeConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

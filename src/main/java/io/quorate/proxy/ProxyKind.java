@@ -1,8 +1,8 @@
 package io.quorate.proxy;
 
 import io.quorate.config.ProxySyntax;
+import io.quorate.config.keys.Values;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.quorate.readiness;
 
-import io.quorate.concurrent.Scheduler;
+import io.quorate.base.concurrent.Scheduler;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Member;

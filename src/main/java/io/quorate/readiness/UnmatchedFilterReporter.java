@@ -1,7 +1,7 @@
 package io.quorate.readiness;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.util.function.Supplier;

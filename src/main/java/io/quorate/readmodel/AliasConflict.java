@@ -1,6 +1,6 @@
 package io.quorate.readmodel;
 
-import io.quorate.text.ShellWord;
+import io.quorate.base.text.ShellWord;
 
 /**
  * A cluster claims an alias that another cluster has. The holder keeps the alias until an operator resolves the

@@ -1,10 +1,10 @@
 package io.quorate.readmodel;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.regex.UserPattern;
 import io.quorate.statemachine.ClusterRegistry;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
@@ -10,7 +11,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.PlanReport;

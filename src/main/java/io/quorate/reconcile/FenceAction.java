@@ -1,5 +1,7 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
@@ -8,8 +10,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ForcedReadOnly;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.plan.EventHandover;

@@ -1,10 +1,10 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.reconcile.plan.IsolationFence;
 import io.quorate.reconcile.plan.IsolationRules;

@@ -1,9 +1,10 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -19,7 +20,6 @@ import io.quorate.operations.run.StatusWriter;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import java.time.Duration;
 import java.time.Instant;

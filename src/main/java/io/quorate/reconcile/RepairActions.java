@@ -1,11 +1,11 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;

@@ -1,18 +1,18 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.IoThreadStopReason;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.reconcile.plan.RepointRules;
 import io.quorate.reconcile.plan.ServerFacts;

@@ -1,11 +1,11 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.State;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;

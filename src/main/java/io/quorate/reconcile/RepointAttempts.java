@@ -1,5 +1,8 @@
 package io.quorate.reconcile;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.config.keys.RepairKeys;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
@@ -10,8 +13,6 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.PlanReport;
@@ -31,7 +32,6 @@ import io.quorate.recovery.plan.retry.RetryPlanner;
 import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.StepJournal;
-import io.quorate.settings.RepairKeys;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 /**
  * Runs the background repairs that change servers outside a recovery: fences, repointing, rejoining and the like.
- * {@code reconcile.plan} decides and this package acts, in blocking code on {@link io.quorate.concurrent.Tasks},
+ * {@code reconcile.plan} decides and this package acts, in blocking code on {@link io.quorate.base.concurrent.Tasks},
  * without Akka.
  *
  * <p>Read {@link io.quorate.reconcile.Reconciler} first.

@@ -1,9 +1,9 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.ClusterFilter;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.regex.UserPattern;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.quorate.setup;
 
-import io.quorate.settings.HostPattern;
-import io.quorate.tls.Pem;
+import io.quorate.base.tls.Pem;
+import io.quorate.config.keys.HostPattern;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;

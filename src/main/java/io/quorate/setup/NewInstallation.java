@@ -1,10 +1,10 @@
 package io.quorate.setup;
 
+import io.quorate.base.text.ShellWord;
+import io.quorate.config.keys.AlertKeys;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.service.users.PasswordHashes;
-import io.quorate.settings.AlertKeys;
-import io.quorate.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

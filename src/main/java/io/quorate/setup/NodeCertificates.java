@@ -1,6 +1,6 @@
 package io.quorate.setup;
 
-import io.quorate.tls.Pem;
+import io.quorate.base.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.setup;
 
+import io.quorate.config.keys.HostPattern;
 import io.quorate.model.Printable;
-import io.quorate.settings.HostPattern;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.bouncycastle.util.IPAddress;

@@ -1,9 +1,9 @@
 package io.quorate.setup;
 
+import io.quorate.config.keys.ProxyKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
-import io.quorate.settings.ProxyKeys;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.supervision;
 
-import io.quorate.concurrent.Mailbox;
+import io.quorate.base.concurrent.Mailbox;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;

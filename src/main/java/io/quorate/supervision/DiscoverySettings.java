@@ -1,7 +1,7 @@
 package io.quorate.supervision;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.InstanceKey;
-import io.quorate.regex.UserPattern;
 import java.util.List;
 
 /**

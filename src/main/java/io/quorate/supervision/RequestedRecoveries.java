@@ -1,7 +1,7 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.Diagnosis;
-import io.quorate.concurrent.Mailbox;
+import io.quorate.base.concurrent.Mailbox;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;

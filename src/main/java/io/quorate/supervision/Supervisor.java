@@ -7,7 +7,7 @@ import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.WaitingReplicas;
-import io.quorate.concurrent.Mailbox;
+import io.quorate.base.concurrent.Mailbox;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -1,6 +1,6 @@
 package io.quorate.supervision;
 
-import io.quorate.concurrent.Mailbox;
+import io.quorate.base.concurrent.Mailbox;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;

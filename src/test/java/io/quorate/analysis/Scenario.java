@@ -2,12 +2,12 @@ package io.quorate.analysis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.WriteCheckResult;
-import io.quorate.regex.UserPattern;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

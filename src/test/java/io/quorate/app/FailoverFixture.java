@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.adapters.mysql.WriteProbeFixtures;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -12,7 +13,6 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;

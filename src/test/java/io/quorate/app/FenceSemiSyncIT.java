@@ -3,10 +3,10 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.mysql.MySqlFixture;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.operations.executor.ForcedReadOnly;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;

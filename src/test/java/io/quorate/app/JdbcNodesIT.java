@@ -9,6 +9,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.adapters.mysql.WriteProbeFixtures;
 import io.quorate.app.JdbcFixture.Vendor;
 import io.quorate.client.ClientTls;
 import io.quorate.client.Credentials;
@@ -17,7 +18,6 @@ import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.MonitoredCluster;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.QuorateCluster;
-import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.StallableLink;

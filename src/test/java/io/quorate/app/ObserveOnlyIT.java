@@ -1,15 +1,15 @@
 package io.quorate.app;
 
+import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.app.FailoverFixture.awaitThat;
-import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.MySqlSettingsFixtures;
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.model.Secret;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.MySqlSettingsFixtures;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.operations.run.PseudoGtidInjector;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

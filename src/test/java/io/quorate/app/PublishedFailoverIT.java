@@ -3,8 +3,8 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.kv.EtcdServer;
-import io.quorate.kv.FakeConsul;
+import io.quorate.adapters.kv.EtcdServer;
+import io.quorate.adapters.kv.FakeConsul;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

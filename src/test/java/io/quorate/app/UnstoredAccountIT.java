@@ -4,9 +4,9 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.model.PromotionRule;
-import io.quorate.mysql.MySqlFixture;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

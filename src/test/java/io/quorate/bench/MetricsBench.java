@@ -3,6 +3,7 @@ package io.quorate.bench;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.audit.Audit;
 import io.quorate.cluster.PlainHttp;
@@ -19,7 +20,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.model.nodes.NodesReport;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.readiness.ConfiguredFilters;
 import io.quorate.readiness.LiveReadiness;
 import io.quorate.readmodel.LiveReadModel;

@@ -1,17 +1,17 @@
 package io.quorate.bench;
 
-import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
-import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.MySqlSettingsFixtures;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.app.LocalNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.MySqlSettingsFixtures;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

@@ -3,12 +3,12 @@ package io.quorate.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.sandbox.SandboxHost;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import io.quorate.sandbox.TestServers;
-import io.quorate.text.ShellWord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

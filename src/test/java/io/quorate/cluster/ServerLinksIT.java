@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.kv.EtcdServer;
-import io.quorate.kv.FakeConsul;
+import io.quorate.adapters.kv.EtcdServer;
+import io.quorate.adapters.kv.FakeConsul;
 import io.quorate.log.shared.SharedLogs;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.DiscoveryKeys;
+import io.quorate.config.keys.DiscoveryKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

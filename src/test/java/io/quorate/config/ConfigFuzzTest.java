@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.TestSeed;
-import io.quorate.settings.Catalogue;
+import io.quorate.config.keys.Catalogue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

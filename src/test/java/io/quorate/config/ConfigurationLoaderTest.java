@@ -2,12 +2,12 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

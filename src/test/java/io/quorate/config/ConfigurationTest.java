@@ -3,12 +3,12 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

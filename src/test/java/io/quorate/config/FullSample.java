@@ -2,12 +2,12 @@ package io.quorate.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorate.settings.Area;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Reload;
-import io.quorate.settings.Status;
+import io.quorate.config.keys.Area;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Reload;
+import io.quorate.config.keys.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.config;
 import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.RaftKeys;
+import io.quorate.config.keys.RaftKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.adapters.hooks.HookSettingsFixtures;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.HookSettingsFixtures;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

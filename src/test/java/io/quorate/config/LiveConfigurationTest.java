@@ -3,8 +3,8 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.settings.Features;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,12 +2,12 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Confirmation;
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.app.settings.SupervisionSettingsMapper;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.MySqlSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.supervision.DiscoverySettings;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.app.settings.Features;
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Finding.Severity;
-import io.quorate.settings.RaftKeys;
+import io.quorate.config.keys.RaftKeys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -2,11 +2,11 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

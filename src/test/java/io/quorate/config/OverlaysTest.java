@@ -3,7 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.settings.Features;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

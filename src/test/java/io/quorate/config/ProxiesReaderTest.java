@@ -2,9 +2,9 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.ProxyKeys;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.settings.ProxyKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

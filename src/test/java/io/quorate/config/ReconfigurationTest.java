@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.Reconfiguration.Accepted;
 import io.quorate.config.Reconfiguration.Refused;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

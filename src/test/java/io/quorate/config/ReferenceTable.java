@@ -1,11 +1,11 @@
 package io.quorate.config;
 
+import io.quorate.config.keys.Area;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.KeyType;
+import io.quorate.config.keys.Status;
 import io.quorate.model.Secret;
-import io.quorate.settings.Area;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
-import io.quorate.settings.KeyType;
-import io.quorate.settings.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

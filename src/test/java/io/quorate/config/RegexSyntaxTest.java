@@ -2,9 +2,9 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.HostPattern;
-import io.quorate.text.Suggestion;
+import io.quorate.base.regex.UserPattern;
+import io.quorate.base.text.Suggestion;
+import io.quorate.config.keys.HostPattern;
 import java.util.regex.PatternSyntaxException;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;

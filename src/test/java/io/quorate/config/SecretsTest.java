@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

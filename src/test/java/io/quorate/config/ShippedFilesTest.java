@@ -3,8 +3,8 @@ package io.quorate.config;
 import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

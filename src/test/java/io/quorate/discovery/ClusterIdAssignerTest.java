@@ -2,9 +2,9 @@ package io.quorate.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.Mailbox;
-import io.quorate.concurrent.Scheduler;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.Mailbox;
+import io.quorate.base.concurrent.Scheduler;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.findings.TestFleet;
 import java.time.Duration;
 import java.util.ArrayList;

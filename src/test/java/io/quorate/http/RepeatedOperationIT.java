@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.http.RaftNodes.Member;
 import io.quorate.log.RaftLog;
 import io.quorate.model.Topologies;

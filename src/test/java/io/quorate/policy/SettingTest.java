@@ -2,15 +2,15 @@ package io.quorate.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.RecoveryKind;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.plan.readiness.ReadinessFixtures;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Values;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.ReplicatedState;

@@ -2,6 +2,7 @@ package io.quorate.prepare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
@@ -9,7 +10,6 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
-import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.probing;
 
 import akka.actor.typed.Behavior;
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.model.Observation;
-import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorate.probing;
 
 import akka.actor.typed.Behavior;
+import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.model.Observation;
-import io.quorate.mysql.ServerGateways;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

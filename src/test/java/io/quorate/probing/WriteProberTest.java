@@ -2,9 +2,9 @@ package io.quorate.probing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.WriteProbeConnection;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.WriteCheckResult;
-import io.quorate.mysql.WriteProbeConnection;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.quorate.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.readiness.UnmatchedFilterEntry;
-import io.quorate.regex.UserPattern;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

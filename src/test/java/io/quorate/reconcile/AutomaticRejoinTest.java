@@ -4,8 +4,8 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.log.Leadership;
 import io.quorate.model.Downtime;
 import io.quorate.model.Member;

@@ -5,8 +5,8 @@ import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.Observation;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;

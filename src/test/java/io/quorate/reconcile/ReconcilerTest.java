@@ -8,9 +8,9 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.hooks.HookResult;
 import io.quorate.analysis.ForcedReconnect;
-import io.quorate.concurrent.Tasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.Leadership;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;

@@ -2,9 +2,11 @@ package io.quorate.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.analysis.ForcedReconnect;
-import io.quorate.concurrent.Tasks;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -13,8 +15,6 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.readmodel.FakeLog;

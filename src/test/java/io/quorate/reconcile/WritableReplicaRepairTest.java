@@ -6,8 +6,8 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailuresP
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.Key;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.ConfiguredPolicy;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.Key;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.ClusterRegistry;

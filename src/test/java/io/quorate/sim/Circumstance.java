@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.model.PromotionRule;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

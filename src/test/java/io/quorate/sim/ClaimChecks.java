@@ -31,7 +31,7 @@ final class ClaimChecks implements SimRaft.Listener {
     private static final ThreadLocal<String> INHERITED_SENDER = ThreadLocal.withInitial(() -> "");
     private static final StackWalker STACK = StackWalker.getInstance();
     private static final List<String> HELPER_PACKAGES =
-            List.of("io.quorate.sim.", "io.quorate.concurrent.", "io.quorate.mysql.");
+            List.of("io.quorate.sim.", "io.quorate.base.concurrent.", "io.quorate.adapters.mysql.");
     private static final String EXECUTOR_PACKAGE = "io.quorate.operations.executor.";
 
     private record Commit(long nanos, ReplicatedState state) {}

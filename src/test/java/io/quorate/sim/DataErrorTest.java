@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.server.SkipQuery;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.sim.server.Flavor;

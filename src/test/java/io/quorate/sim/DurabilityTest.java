@@ -2,6 +2,8 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.ClusterDowntime;
@@ -11,8 +13,6 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SemiSyncPlugins;

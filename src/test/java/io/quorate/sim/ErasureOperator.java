@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.operations.plan.provision.AddReplica;
@@ -8,7 +9,6 @@ import io.quorate.operations.plan.provision.Rebuild;
 import io.quorate.operations.plan.provision.RejoinByClone;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimServer;
 import java.nio.file.Path;
 import java.time.Duration;

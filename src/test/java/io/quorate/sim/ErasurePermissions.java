@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.Change;

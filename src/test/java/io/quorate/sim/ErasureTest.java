@@ -2,14 +2,14 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.operations.run.OperationReport;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;

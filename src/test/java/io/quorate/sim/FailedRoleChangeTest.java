@@ -3,6 +3,8 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
@@ -12,8 +14,6 @@ import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

@@ -2,12 +2,12 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerLocation;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.settings.DurabilityKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toList;
 
-import io.quorate.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;

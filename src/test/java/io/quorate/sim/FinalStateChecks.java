@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -11,7 +12,6 @@ import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.reconcile.plan.IsolationFence;
 import io.quorate.recovery.plan.readiness.Readiness;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;

@@ -2,7 +2,10 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PrimaryRole;
@@ -11,12 +14,9 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.reconcile.plan.ReconnectIntent;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.DiscoveryKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;

@@ -1,13 +1,13 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.hooks.ServerRestart;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.ServerRestart;
+import io.quorate.config.keys.HookKeys;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
-import io.quorate.settings.HookKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimLifecycle;
 import io.quorate.sim.server.SimServer;

@@ -2,6 +2,8 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.UserKeys;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
@@ -14,8 +16,6 @@ import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Role;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Requester;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.UserKeys;
 import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.UserChange;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.DurabilityKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.Change;

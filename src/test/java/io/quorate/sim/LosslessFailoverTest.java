@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
@@ -15,7 +16,6 @@ import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.settings.DurabilityKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;

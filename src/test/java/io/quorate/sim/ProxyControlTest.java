@@ -2,6 +2,8 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.ProxyKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -9,8 +11,6 @@ import io.quorate.model.findings.Finding;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.ClusterProxies.DrainResult;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.settings.ProxyKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.statemachine.MetadataChange;

@@ -2,8 +2,8 @@ package io.quorate.sim;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
+import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

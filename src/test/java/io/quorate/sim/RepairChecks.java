@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.RepairKeys;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
-import io.quorate.settings.RepairKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;

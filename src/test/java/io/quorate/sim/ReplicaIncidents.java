@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

@@ -8,15 +8,15 @@ import static io.quorate.sim.RollingRestartTest.assertState;
 import static io.quorate.sim.RollingRestartTest.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RepairKeys;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.RepairKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;

@@ -2,9 +2,13 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.hooks.ServerRestart;
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.ServerRestart;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.HookKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingRestart;
@@ -15,11 +19,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.operations.plan.ReplicationCompatibility;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.HookKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimLifecycle;

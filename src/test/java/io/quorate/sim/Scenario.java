@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.io.IOException;

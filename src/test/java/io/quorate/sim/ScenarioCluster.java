@@ -1,8 +1,8 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
-import io.quorate.settings.DurabilityKeys;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;

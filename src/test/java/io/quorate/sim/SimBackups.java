@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.PublishingKeys;
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
-import io.quorate.settings.PublishingKeys;
 import io.quorate.sim.server.SimGateways;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Outcome;

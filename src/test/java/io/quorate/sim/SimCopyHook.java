@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.hooks.DataCopy;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.DataCopy;
-import io.quorate.settings.HookKeys;
+import io.quorate.config.keys.HookKeys;
 import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

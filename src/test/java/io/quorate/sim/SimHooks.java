@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.hooks.Hook;
+import io.quorate.adapters.hooks.HookCommand;
+import io.quorate.adapters.hooks.HookOutcome;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookOptions;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.Hook;
-import io.quorate.hooks.HookCommand;
-import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
 import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.util.ArrayList;

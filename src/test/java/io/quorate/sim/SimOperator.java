@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterChange;

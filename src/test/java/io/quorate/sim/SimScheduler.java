@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
-import io.quorate.concurrent.Mailbox;
-import io.quorate.concurrent.Scheduler;
+import io.quorate.base.concurrent.Mailbox;
+import io.quorate.base.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

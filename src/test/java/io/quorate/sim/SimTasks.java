@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SplittableRandom;

@@ -1,7 +1,7 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.model.PromotionRule;
-import io.quorate.settings.DiscoveryKeys;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.SplittableRandom;

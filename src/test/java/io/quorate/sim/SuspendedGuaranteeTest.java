@@ -2,6 +2,8 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
@@ -10,8 +12,6 @@ import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Write;
 import io.quorate.statemachine.ClusterChange;

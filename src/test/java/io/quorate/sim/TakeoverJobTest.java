@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.Downtime;
 import io.quorate.model.PromotionRule;
@@ -19,7 +20,6 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.users.Permissions;
 import io.quorate.service.Rejected;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.JobChange;

@@ -2,8 +2,8 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;

@@ -3,9 +3,9 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

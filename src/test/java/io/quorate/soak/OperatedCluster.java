@@ -3,12 +3,12 @@ package io.quorate.soak;
 import static io.quorate.soak.SoakEnvironment.require;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.adapters.mysql.WriteProbeFixtures;
 import io.quorate.cli.ClientMain;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.SampleSettings;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.WriteProbeFixtures;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;

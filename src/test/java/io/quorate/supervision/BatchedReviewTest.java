@@ -3,8 +3,8 @@ package io.quorate.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.log.Leadership;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;

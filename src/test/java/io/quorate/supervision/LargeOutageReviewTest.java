@@ -2,8 +2,8 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;

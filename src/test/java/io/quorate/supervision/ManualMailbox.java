@@ -1,6 +1,6 @@
 package io.quorate.supervision;
 
-import io.quorate.concurrent.Mailbox;
+import io.quorate.base.concurrent.Mailbox;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -2,11 +2,11 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.regex.UserPattern;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,12 +9,12 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.adapters.hooks.HookResult;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.concurrent.ActorMailbox;
-import io.quorate.concurrent.Mailbox;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.ActorMailbox;
+import io.quorate.base.concurrent.Mailbox;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookResult;
 import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.DetectionRecord;

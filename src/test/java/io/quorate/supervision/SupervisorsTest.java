@@ -3,9 +3,9 @@ package io.quorate.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import io.quorate.concurrent.ActorMailbox;
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.hooks.HookResult;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ActorMailbox;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.log.Leadership;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -1,5 +1,6 @@
 package io.quorate.alerts.plan;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -12,7 +13,6 @@ import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.statemachine.AlertState;
 import io.quorate.statemachine.AlertState.RecoveryCursor;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

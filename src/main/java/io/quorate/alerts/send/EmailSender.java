@@ -1,9 +1,9 @@
 package io.quorate.alerts.send;
 
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.Receiver.MailTls;
-import io.quorate.tls.TlsContexts;
 import jakarta.mail.AuthenticationFailedException;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;

@@ -1,9 +1,9 @@
 package io.quorate.alerts.send;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.Receiver;
-import io.quorate.tls.TlsContexts;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;

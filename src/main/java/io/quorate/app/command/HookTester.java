@@ -1,12 +1,12 @@
 package io.quorate.app.command;
 
+import io.quorate.adapters.hooks.Hook;
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookRunner;
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.adapters.hooks.SampleEvent;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.Hook;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookRunner;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.SampleEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

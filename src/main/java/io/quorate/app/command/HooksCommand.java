@@ -1,11 +1,11 @@
 package io.quorate.app.command;
 
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.adapters.hooks.SampleEvent;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.SampleEvent;
 import io.quorate.model.InstanceKey;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.quorate.app.command;
 
 import io.quorate.app.settings.Features;
+import io.quorate.base.text.ShellWord;
 import io.quorate.config.FileErrors;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.ReceiverType;
@@ -9,7 +10,6 @@ import io.quorate.setup.Installation;
 import io.quorate.setup.NewInstallation;
 import io.quorate.setup.NodeName;
 import io.quorate.setup.SetupFolder;
-import io.quorate.text.ShellWord;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
 import io.quorate.app.process.HeapLimiter;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.ReadModel;

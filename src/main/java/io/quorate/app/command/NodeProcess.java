@@ -3,7 +3,7 @@ package io.quorate.app.command;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.Signals;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.quorate.app.command;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.NodeAddress;
+import io.quorate.config.keys.RaftKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
-import io.quorate.settings.RaftKeys;
 import io.quorate.setup.FileChanges;
 import io.quorate.setup.HaProxyFile;
 import io.quorate.setup.ProxySetup;

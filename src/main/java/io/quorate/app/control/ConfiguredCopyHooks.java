@@ -1,10 +1,10 @@
 package io.quorate.app.control;
 
+import io.quorate.adapters.hooks.DataCopy;
+import io.quorate.adapters.hooks.HookOutcome;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.DataCopy;
-import io.quorate.hooks.HookOutcome;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.provision.ErasePermit;
 import io.quorate.operations.plan.provision.Provisioning;

@@ -1,6 +1,6 @@
 package io.quorate.app.control;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.jobs.JobDefinition;
 import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.TakeoverJob;

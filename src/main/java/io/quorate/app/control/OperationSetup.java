@@ -1,8 +1,9 @@
 package io.quorate.app.control;
 
+import io.quorate.adapters.hooks.RoleSwap;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.RoleSwap;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.OperationPolicy;
@@ -12,7 +13,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.failover.FailoverRanking;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.settings.RecoveryKeys;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

@@ -4,7 +4,7 @@ import io.quorate.app.process.ErrorText;
 import io.quorate.config.Configuration;
 import io.quorate.config.Finding;
 import io.quorate.config.Finding.Severity;
-import io.quorate.settings.BackendKeys;
+import io.quorate.config.keys.BackendKeys;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.quorate.app.log;
 import com.typesafe.config.Config;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.settings.JournalSettingsMapper;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.OtherWriters;

@@ -2,12 +2,12 @@ package io.quorate.app.migration;
 
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
 import io.quorate.service.imports.ImportPlan;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RegistrationChange;
 import io.quorate.statemachine.Registrations;

@@ -1,15 +1,15 @@
 package io.quorate.app.node;
 
+import io.quorate.base.tls.PassphrasePrompt;
+import io.quorate.base.tls.Pem;
+import io.quorate.base.tls.Reloading;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.config.CertificateFile;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
-import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.supervision.health.HealthCheck;
-import io.quorate.tls.PassphrasePrompt;
-import io.quorate.tls.Pem;
-import io.quorate.tls.Reloading;
-import io.quorate.tls.TlsContexts;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

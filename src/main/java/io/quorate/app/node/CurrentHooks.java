@@ -1,9 +1,9 @@
 package io.quorate.app.node;
 
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
 import io.quorate.recovery.run.RecoveryServices;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,15 +1,15 @@
 package io.quorate.app.node;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.service.port.Ports;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.TopologyKeys;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package io.quorate.app.node;
 
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookRunner;
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.adapters.hooks.HookValues;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookRunner;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.HookValues;
 import io.quorate.recovery.run.RecoveryServices;
 import java.util.Map;
 import java.util.Optional;

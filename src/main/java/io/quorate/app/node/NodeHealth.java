@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.ConsoleOutput;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.journal.JournalCheck;
 import io.quorate.log.NodeCluster;

@@ -1,8 +1,8 @@
 package io.quorate.app.node;
 
+import io.quorate.adapters.mysql.Accounts;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.Accounts;
 import io.quorate.policy.Policies;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.ReadModel;

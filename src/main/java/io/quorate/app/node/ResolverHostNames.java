@@ -1,8 +1,8 @@
 package io.quorate.app.node;
 
-import io.quorate.dns.NameLookups;
+import io.quorate.adapters.mysql.resolve.HostnameResolver;
+import io.quorate.base.dns.NameLookups;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.resolve.HostnameResolver;
 import io.quorate.publishing.HostNames;
 import java.io.IOException;
 import java.net.InetAddress;

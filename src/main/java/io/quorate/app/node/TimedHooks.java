@@ -1,10 +1,10 @@
 package io.quorate.app.node;
 
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookOutcome;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
 import io.quorate.metrics.Samples;
 import io.quorate.recovery.run.RecoveryServices;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 package io.quorate.app.process;
 
 import io.quorate.app.settings.JournalSettingsMapper;
+import io.quorate.base.dns.LocalHostName;
 import io.quorate.config.Configuration;
-import io.quorate.dns.LocalHostName;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.readmodel.NodeFacts;
-import io.quorate.settings.RecoveryKeys;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,14 +1,14 @@
 package io.quorate.app.schedule;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.RaftKeys;
 import io.quorate.log.NodeClusterStatus;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.service.port.LocalMember;
-import io.quorate.settings.RaftKeys;
 import io.quorate.supervision.isolation.IsolationGuard;
 import java.nio.file.Path;
 import java.time.Duration;

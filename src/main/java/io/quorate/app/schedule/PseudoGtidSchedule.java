@@ -1,14 +1,14 @@
 package io.quorate.app.schedule;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.PseudoGtidKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.PseudoGtidInjector;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.settings.PseudoGtidKeys;
-import io.quorate.settings.RecoveryKeys;
 import java.security.SecureRandom;
 
 /** Injects Pseudo-GTID entries every few seconds ({@code AutoPseudoGTID}). */

@@ -2,13 +2,13 @@ package io.quorate.app.schedule;
 
 import akka.actor.typed.ActorSystem;
 import io.quorate.app.process.ErrorText;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.TopologySnapshot;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.readmodel.TopologyRecorder;
-import io.quorate.settings.DiscoveryKeys;
 import io.quorate.statemachine.TopologyChange.RecordTopologies;
 import io.quorate.statemachine.TopologyHistory;
 import java.time.Duration;

@@ -1,20 +1,20 @@
 package io.quorate.app.schedule;
 
 import akka.actor.typed.ActorSystem;
+import io.quorate.adapters.mysql.WriteProbeTable;
+import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.analysis.WriteTarget;
 import io.quorate.app.settings.ProbeSettingsMapper;
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.WriteProbeTable;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.probing.WriteProber;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
 import io.quorate.statemachine.Claims;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;

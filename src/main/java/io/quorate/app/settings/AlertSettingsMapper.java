@@ -1,8 +1,8 @@
 package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.AlertKeys;
 import io.quorate.model.alerts.AlertSettings;
-import io.quorate.settings.AlertKeys;
 import java.util.List;
 
 /** Maps the configuration to the settings of alerts. */

@@ -2,7 +2,7 @@ package io.quorate.app.settings;
 
 import io.quorate.audit.AuditSettings;
 import io.quorate.config.Configuration;
-import io.quorate.settings.ProcessKeys;
+import io.quorate.config.keys.ProcessKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.quorate.app.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
-import io.quorate.settings.DiscoveryKeys;
+import io.quorate.config.keys.DiscoveryKeys;
 import java.util.Map;
 
 /**

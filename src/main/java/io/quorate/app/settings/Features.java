@@ -1,8 +1,8 @@
 package io.quorate.app.settings;
 
+import io.quorate.adapters.hooks.HookChecks;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.FeatureRules;
-import io.quorate.hooks.HookChecks;
 import io.quorate.http.oidc.OidcChecks;
 import io.quorate.proxy.kinds.ProxyChecks;
 import io.quorate.proxy.kinds.ProxyKinds;

@@ -1,12 +1,12 @@
 package io.quorate.app.settings;
 
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.config.Configuration;
 import io.quorate.config.SecretSearch;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookSettings;
-import io.quorate.settings.HookKeys;
-import io.quorate.tls.TlsContexts;
+import io.quorate.config.keys.HookKeys;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

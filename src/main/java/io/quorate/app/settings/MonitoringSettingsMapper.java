@@ -2,14 +2,14 @@ package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.NodeAddress;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.RaftKeys;
 import io.quorate.http.server.Certificates;
 import io.quorate.jmx.RemoteJmx;
 import io.quorate.log.StoreQuota;
 import io.quorate.metrics.GraphiteExport;
 import io.quorate.metrics.MetricsSettings;
 import io.quorate.model.Thresholds;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.RaftKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,16 +1,16 @@
 package io.quorate.app.settings;
 
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.UserQuery;
 import io.quorate.config.Configuration;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.UserQuery;
-import io.quorate.settings.BackendKeys;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.PseudoGtidKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.BackendKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.PseudoGtidKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;

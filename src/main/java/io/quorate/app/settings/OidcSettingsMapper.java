@@ -1,9 +1,9 @@
 package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.OidcKeys;
 import io.quorate.http.OidcSettings;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.OidcKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

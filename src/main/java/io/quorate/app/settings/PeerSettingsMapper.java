@@ -1,9 +1,9 @@
 package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.supervision.peers.PeerSettings;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.quorate.app.settings;
 
+import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.config.Configuration;
-import io.quorate.mysql.WriteProbeTable;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.probing.ProbeSettings;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.TopologyKeys;
 import java.util.Optional;
 
 /** Maps the configuration to the probe and ping settings. */

@@ -2,13 +2,13 @@ package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.NodeAddress;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RaftKeys;
 import io.quorate.raft.actor.Peer;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.raft.core.RaftSettings;
 import io.quorate.raft.core.membership.NodeId;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RaftKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

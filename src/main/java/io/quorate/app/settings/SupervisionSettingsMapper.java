@@ -1,9 +1,9 @@
 package io.quorate.app.settings;
 
 import io.quorate.config.Configuration;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.ProcessKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.supervision.DiscoverySettings;
 import io.quorate.supervision.Housekeeping;
 

@@ -1,4 +1,4 @@
-/** Hooks as the configuration defines them. {@code io.quorate.hooks} runs them. */
+/** Hooks as the configuration defines them. {@code io.quorate.adapters.hooks} runs them. */
 @NullMarked
 package io.quorate.config.hooks;
 

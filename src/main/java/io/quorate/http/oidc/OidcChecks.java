@@ -2,11 +2,11 @@ package io.quorate.http.oidc;
 
 import io.quorate.config.Checks;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.OidcKeys;
+import io.quorate.config.keys.ProcessKeys;
 import io.quorate.http.OidcSettings;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.OidcKeys;
-import io.quorate.settings.ProcessKeys;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;

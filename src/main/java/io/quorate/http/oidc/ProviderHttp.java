@@ -2,9 +2,9 @@ package io.quorate.http.oidc;
 
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.http.OidcSettings;
 import io.quorate.http.oidc.SignInFailure.Reason;
-import io.quorate.tls.TlsContexts;
 import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.net.URI;

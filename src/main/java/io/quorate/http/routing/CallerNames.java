@@ -4,7 +4,7 @@ import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
-import io.quorate.dns.NameLookups;
+import io.quorate.base.dns.NameLookups;
 import io.quorate.http.Caller;
 import io.quorate.log.NodeClusterStatus.MemberStatus;
 import io.quorate.service.Members;

@@ -1,8 +1,8 @@
 package io.quorate.http.server;
 
+import io.quorate.base.tls.PassphrasePrompt;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.http.HttpsSettings;
-import io.quorate.tls.PassphrasePrompt;
-import io.quorate.tls.TlsContexts;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;

@@ -1,11 +1,11 @@
 package io.quorate.jobs.drill;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.jobs.plan.drill.DrillResult;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

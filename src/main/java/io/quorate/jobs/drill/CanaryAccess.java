@@ -1,12 +1,12 @@
 package io.quorate.jobs.drill;
 
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.config.keys.DrillKeys;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.drill.DrillResult;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TableName;
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.settings.DrillKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

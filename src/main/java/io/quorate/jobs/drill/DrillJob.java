@@ -1,5 +1,9 @@
 package io.quorate.jobs.drill;
 
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.text.ShellWord;
 import io.quorate.jobs.JobContext;
 import io.quorate.jobs.JobDefinition;
 import io.quorate.jobs.StepContext;
@@ -12,10 +16,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

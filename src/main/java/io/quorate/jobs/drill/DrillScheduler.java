@@ -1,6 +1,7 @@
 package io.quorate.jobs.drill;
 
-import io.quorate.concurrent.Scheduler;
+import io.quorate.base.concurrent.Scheduler;
+import io.quorate.config.keys.DrillKeys;
 import io.quorate.jobs.JobPlanning;
 import io.quorate.jobs.plan.drill.DueDrill;
 import io.quorate.model.Member;
@@ -12,7 +13,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.settings.DrillKeys;
 import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.JobChange;
 import io.quorate.statemachine.Outcome;

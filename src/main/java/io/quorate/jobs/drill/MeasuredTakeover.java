@@ -1,7 +1,9 @@
 package io.quorate.jobs.drill;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.StepResult;
 import io.quorate.jobs.plan.drill.DrillPlanner;
@@ -9,8 +11,6 @@ import io.quorate.jobs.plan.drill.DrillResult;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.quorate.jobs.plan;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -10,7 +11,6 @@ import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
-import io.quorate.text.Plurals;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;

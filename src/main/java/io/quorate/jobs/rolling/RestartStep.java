@@ -1,17 +1,17 @@
 package io.quorate.jobs.rolling;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.hooks.HookOutcome;
+import io.quorate.adapters.hooks.ServerRestart;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookOutcome;
-import io.quorate.hooks.ServerRestart;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.rolling.RollingOptions;
 import io.quorate.jobs.plan.rolling.TargetVersion;
 import io.quorate.jobs.rolling.RestartProgress.Request;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepOutcome;
 import io.quorate.operations.plan.SettingStep;
 import java.time.Duration;

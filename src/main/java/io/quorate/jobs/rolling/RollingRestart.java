@@ -1,5 +1,8 @@
 package io.quorate.jobs.rolling;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.jobs.JobContext;
 import io.quorate.jobs.JobDefinition;
 import io.quorate.jobs.StepContext;
@@ -22,9 +25,6 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.proxy.ClusterProxies;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.quorate.jobs.rolling;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.model.Instance;
@@ -8,8 +10,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.claims.ClaimPriority;
-import io.quorate.mysql.ServerLifecycle;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ClaimGuard;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.PlanReport;

@@ -1,6 +1,6 @@
 package io.quorate.journal.mysql;
 
-import io.quorate.dns.NameLookups;
+import io.quorate.base.dns.NameLookups;
 import java.net.InetAddress;
 import java.sql.SQLException;
 import java.time.Duration;

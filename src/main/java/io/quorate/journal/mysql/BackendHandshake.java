@@ -1,7 +1,7 @@
 package io.quorate.journal.mysql;
 
-import io.quorate.connector.SessionSetup;
-import io.quorate.connector.TlsBackoff;
+import io.quorate.adapters.connector.SessionSetup;
+import io.quorate.adapters.connector.TlsBackoff;
 import io.quorate.journal.mysql.BackendAddress.Route;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.model.InstanceKey;

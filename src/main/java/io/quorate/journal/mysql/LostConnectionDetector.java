@@ -1,6 +1,6 @@
 package io.quorate.journal.mysql;
 
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.base.concurrent.PeriodicTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

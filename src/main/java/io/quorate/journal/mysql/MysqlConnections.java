@@ -2,8 +2,8 @@ package io.quorate.journal.mysql;
 
 import com.mysql.cj.conf.ConnectionUrl;
 import com.mysql.cj.jdbc.MysqlDataSource;
-import io.quorate.connector.Remedies;
-import io.quorate.connector.SessionSetup;
+import io.quorate.adapters.connector.Remedies;
+import io.quorate.adapters.connector.SessionSetup;
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.MysqlUrl;
 import io.quorate.journal.store.StoreSettings;

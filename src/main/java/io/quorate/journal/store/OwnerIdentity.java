@@ -1,6 +1,6 @@
 package io.quorate.journal.store;
 
-import io.quorate.dns.LocalHostName;
+import io.quorate.base.dns.LocalHostName;
 import java.time.Instant;
 
 /** Describes this process in the error that another process gets when it tries to open the same journal. */

@@ -1,8 +1,8 @@
 package io.quorate.operations.executor;
 
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.operations.plan.BinlogStep;
 import java.util.List;
 import java.util.Optional;

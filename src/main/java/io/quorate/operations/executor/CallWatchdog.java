@@ -1,9 +1,9 @@
 package io.quorate.operations.executor;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.quorate.operations.executor;
 
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.FailingTransaction;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.FailingTransaction;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.operations.plan.ChannelStep;
 import java.util.Map;
 import java.util.Optional;

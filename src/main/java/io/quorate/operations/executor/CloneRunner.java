@@ -1,14 +1,14 @@
 package io.quorate.operations.executor;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.Cloning.CloneStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerGrant;
-import io.quorate.mysql.Cloning;
-import io.quorate.mysql.Cloning.CloneStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import java.time.Duration;

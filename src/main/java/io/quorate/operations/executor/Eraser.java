@@ -1,7 +1,7 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.RefusalCode;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.CallDeadline;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.quorate.operations.executor;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.TransactionHistory;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;

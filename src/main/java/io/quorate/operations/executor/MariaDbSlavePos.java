@@ -1,10 +1,10 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.BinlogStep;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.quorate.operations.executor;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Plan;

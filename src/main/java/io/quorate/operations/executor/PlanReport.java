@@ -1,7 +1,7 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import java.util.ArrayList;
 import java.util.Collections;

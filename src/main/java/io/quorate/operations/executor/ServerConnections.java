@@ -1,12 +1,12 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

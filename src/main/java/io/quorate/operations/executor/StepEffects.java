@@ -1,11 +1,11 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 
 /** Reads a server to find out whether a step whose connection broke has taken effect. */

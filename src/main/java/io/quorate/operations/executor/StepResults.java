@@ -1,10 +1,10 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.pseudogtid.CorrelationCache;
 import java.util.Map;

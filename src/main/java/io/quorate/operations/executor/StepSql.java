@@ -1,13 +1,13 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.jdbc.Statements;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.Gtid;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.jdbc.Statements;
 import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.ClientStep;

@@ -1,7 +1,7 @@
 package io.quorate.operations.executor;
 
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,16 +1,16 @@
 package io.quorate.operations.plan;
 
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.PseudoGtidKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidSettings;
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.PseudoGtidKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
-import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,9 +1,9 @@
 package io.quorate.operations.plan;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.quorate.operations.pseudogtid;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.pseudogtid.EventMatcher;
 import io.quorate.operations.plan.pseudogtid.LogComparison;

@@ -1,11 +1,11 @@
 package io.quorate.operations.pseudogtid;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.BinlogEvent;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.BinlogEvent;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.pseudogtid.LoggedEvent;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.quorate.operations.pseudogtid;
 
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import java.util.Optional;
 
 /** The blocking server calls that a log comparison needs. */

@@ -1,7 +1,7 @@
 package io.quorate.operations.pseudogtid;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.pseudogtid.LoggedEvent;
 import java.util.List;
 import java.util.Optional;

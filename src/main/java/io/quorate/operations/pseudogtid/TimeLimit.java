@@ -1,7 +1,7 @@
 package io.quorate.operations.pseudogtid;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 
 /** The deadline of a log search, checked after each batch of events that is read. */

@@ -1,5 +1,11 @@
 package io.quorate.operations.query;
 
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.binlog.TransactionScriptCollector;
+import io.quorate.adapters.mysql.jdbc.Statements;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -7,12 +13,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.binlog.TransactionScriptCollector;
-import io.quorate.mysql.jdbc.Statements;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;

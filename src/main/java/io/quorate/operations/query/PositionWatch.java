@@ -1,12 +1,12 @@
 package io.quorate.operations.query;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.RefusalCode;

@@ -1,11 +1,11 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.Cloning.CloneStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.Cloning.CloneStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.CloneStep;

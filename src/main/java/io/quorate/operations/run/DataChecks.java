@@ -1,13 +1,13 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Plan;

@@ -1,13 +1,13 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.ServerCapabilities;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerCapabilities;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.BinlogPurge;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.BinlogStep;

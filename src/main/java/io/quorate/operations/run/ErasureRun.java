@@ -1,7 +1,7 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.Eraser;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;

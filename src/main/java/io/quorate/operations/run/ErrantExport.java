@@ -1,16 +1,16 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.BinlogEvent;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.binlog.RawEvent;
+import io.quorate.adapters.mysql.binlog.XaPairs;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.BinlogEvent;
-import io.quorate.mysql.binlog.BinlogCopy;
-import io.quorate.mysql.binlog.RawEvent;
-import io.quorate.mysql.binlog.XaPairs;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.gtid.GtidLogLocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -1,11 +1,11 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.model.users.RightsCheck;
-import io.quorate.mysql.ServerGateways;
 import io.quorate.operations.plan.OperationPolicy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

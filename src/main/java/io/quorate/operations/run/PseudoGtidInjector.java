@@ -1,12 +1,12 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidTarget;
 import io.quorate.statemachine.RegistrationChange.RecordInjectedPseudoGtid;

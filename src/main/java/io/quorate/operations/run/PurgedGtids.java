@@ -1,5 +1,8 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -8,9 +11,6 @@ import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;

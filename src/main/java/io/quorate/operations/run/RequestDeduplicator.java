@@ -1,6 +1,6 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.LogUnavailable;
 import io.quorate.model.WallTime;
 import io.quorate.operations.plan.Operation;

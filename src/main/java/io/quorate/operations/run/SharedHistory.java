@@ -1,5 +1,9 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -7,10 +11,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.binlog.BinlogCopy;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import java.time.Instant;
 import java.util.Comparator;

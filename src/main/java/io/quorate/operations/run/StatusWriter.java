@@ -1,6 +1,6 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;

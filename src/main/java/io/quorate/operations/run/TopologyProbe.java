@@ -1,7 +1,8 @@
 package io.quorate.operations.run;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.GtidState;
@@ -11,7 +12,6 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.quorate.proxy.control;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.Announcement;
 import io.quorate.model.proxies.ProxyDefinition;

@@ -1,6 +1,6 @@
 package io.quorate.proxy.control;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.Proxy;

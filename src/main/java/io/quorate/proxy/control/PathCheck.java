@@ -1,10 +1,10 @@
 package io.quorate.proxy.control;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.IdentityReader;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.IdentityReader;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.SqlErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

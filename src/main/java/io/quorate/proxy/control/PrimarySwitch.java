@@ -1,17 +1,17 @@
 package io.quorate.proxy.control;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.text.Plurals;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryProxies;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.proxy.control;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;

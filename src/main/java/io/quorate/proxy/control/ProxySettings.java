@@ -4,7 +4,7 @@ import io.quorate.model.proxies.ProxyDefinition;
 import java.time.Duration;
 import java.util.List;
 
-/** The values of {@link io.quorate.settings.ProxyKeys}. */
+/** The values of {@link io.quorate.config.keys.ProxyKeys}. */
 public record ProxySettings(
         List<ProxyDefinition> proxies,
         Duration checkInterval,

@@ -2,14 +2,14 @@ package io.quorate.proxy.control;
 
 import static io.quorate.proxy.control.ProxyReporter.describe;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;

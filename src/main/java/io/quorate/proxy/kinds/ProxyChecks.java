@@ -1,7 +1,7 @@
 package io.quorate.proxy.kinds;
 
-import static io.quorate.settings.ProxyKeys.PROXIES;
-import static io.quorate.settings.ProxyKeys.TIMEOUT_MILLISECONDS;
+import static io.quorate.config.keys.ProxyKeys.PROXIES;
+import static io.quorate.config.keys.ProxyKeys.TIMEOUT_MILLISECONDS;
 
 import io.quorate.config.Checks;
 import io.quorate.config.Configuration;

@@ -5,7 +5,7 @@ import com.mysql.cj.log.Log;
 import com.mysql.cj.protocol.ServerSession;
 import com.mysql.cj.protocol.SocketConnection;
 import com.mysql.cj.protocol.StandardSocketFactory;
-import io.quorate.tls.TlsContexts;
+import io.quorate.base.tls.TlsContexts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

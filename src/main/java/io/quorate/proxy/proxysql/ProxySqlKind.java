@@ -1,11 +1,11 @@
 package io.quorate.proxy.proxysql;
 
+import io.quorate.config.keys.PublishingKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyKind;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.settings.Values;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.quorate.publishing.external;
 
+import io.quorate.adapters.kv.KeyValueStore;
+import io.quorate.adapters.kv.consul.ConsulSettings;
+import io.quorate.adapters.kv.consul.ConsulStore;
+import io.quorate.adapters.kv.etcd.EtcdSettings;
+import io.quorate.adapters.kv.etcd.EtcdStore;
+import io.quorate.adapters.kv.zookeeper.ZooKeeperStore;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.config.Configuration;
-import io.quorate.kv.KeyValueStore;
-import io.quorate.kv.consul.ConsulSettings;
-import io.quorate.kv.consul.ConsulStore;
-import io.quorate.kv.etcd.EtcdSettings;
-import io.quorate.kv.etcd.EtcdStore;
-import io.quorate.kv.zookeeper.ZooKeeperStore;
-import io.quorate.settings.Key;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.tls.TlsContexts;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.PublishingKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.quorate.publishing.external;
 
-import io.quorate.concurrent.PeriodicTask;
+import io.quorate.adapters.kv.Publication;
+import io.quorate.adapters.kv.Publisher;
+import io.quorate.adapters.kv.StoreHealth;
+import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.kv.Publication;
-import io.quorate.kv.Publisher;
-import io.quorate.kv.StoreHealth;
+import io.quorate.config.keys.PublishingKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.publishing.HostNames;
 import io.quorate.readmodel.PublishingStatus;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.KeyValueChange.Condition;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;

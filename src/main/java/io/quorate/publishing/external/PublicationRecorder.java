@@ -1,8 +1,8 @@
 package io.quorate.publishing.external;
 
-import io.quorate.kv.Publication;
-import io.quorate.kv.Publisher;
-import io.quorate.kv.WriteOutcome;
+import io.quorate.adapters.kv.Publication;
+import io.quorate.adapters.kv.Publisher;
+import io.quorate.adapters.kv.WriteOutcome;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryRecord;

@@ -1,10 +1,10 @@
 package io.quorate.publishing.external;
 
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.adapters.kv.Publisher;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
-import io.quorate.kv.Publisher;
 import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.util.EnumSet;

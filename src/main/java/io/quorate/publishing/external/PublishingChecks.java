@@ -1,10 +1,10 @@
 package io.quorate.publishing.external;
 
+import io.quorate.adapters.kv.etcd.EtcdSettings;
+import io.quorate.base.tls.Pem;
 import io.quorate.config.Checks;
 import io.quorate.config.Configuration;
-import io.quorate.kv.etcd.EtcdSettings;
-import io.quorate.settings.PublishingKeys;
-import io.quorate.tls.Pem;
+import io.quorate.config.keys.PublishingKeys;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;

@@ -1,7 +1,7 @@
 package io.quorate.publishing.external;
 
-import io.quorate.kv.Publication;
-import io.quorate.kv.Stamp;
+import io.quorate.adapters.kv.Publication;
+import io.quorate.adapters.kv.Stamp;
 import io.quorate.statemachine.KeyValues;
 import io.quorate.statemachine.KeyWrite;
 import java.util.ArrayList;

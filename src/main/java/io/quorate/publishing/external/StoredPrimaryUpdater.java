@@ -1,6 +1,6 @@
 package io.quorate.publishing.external;
 
-import io.quorate.kv.Publication;
+import io.quorate.adapters.kv.Publication;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

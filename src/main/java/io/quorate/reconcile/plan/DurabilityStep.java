@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
@@ -11,7 +12,6 @@ import io.quorate.operations.plan.SettingStep.PrepareSemiSync;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
-import io.quorate.text.Plurals;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.config.keys.RepairKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -12,8 +14,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.settings.RepairKeys;
-import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,17 +1,17 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicationCompatibility;
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.TopologyKeys;
-import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.quorate.recovery.run;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.ReplicaPosition;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import io.quorate.hooks.HookContext;
+import io.quorate.adapters.hooks.HookContext;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;

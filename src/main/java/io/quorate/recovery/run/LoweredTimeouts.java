@@ -1,11 +1,11 @@
 package io.quorate.recovery.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepStateStore;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
+import io.quorate.adapters.hooks.HookContext;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookContext;
 import io.quorate.model.RecoveryRecord;
 import java.util.List;
 import java.util.Optional;

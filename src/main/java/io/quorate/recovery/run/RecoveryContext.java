@@ -1,16 +1,16 @@
 package io.quorate.recovery.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ScopedGateways;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ScopedGateways;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.PlanReport;

@@ -1,14 +1,14 @@
 package io.quorate.recovery.run;
 
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.audit.Audit;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookEvent;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.FailureSummary;
-import io.quorate.mysql.ServerGateways;
 import io.quorate.policy.Policies;
 import java.time.InstantSource;
 import java.util.Optional;

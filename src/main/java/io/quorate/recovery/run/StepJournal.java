@@ -1,6 +1,6 @@
 package io.quorate.recovery.run;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;

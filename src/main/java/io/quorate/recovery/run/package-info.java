@@ -6,7 +6,7 @@
  * procedure runs the plans of {@code recovery.plan} on the servers, and records each step in the timeline.
  *
  * <p>This code ranks no candidates and contains no SQL. It blocks, and takes time and threads only from
- * {@link io.quorate.concurrent.Tasks}.
+ * {@link io.quorate.base.concurrent.Tasks}.
  *
  * <p>Start with {@link io.quorate.recovery.run.control.RecoveryLifecycle}.
  */

@@ -1,11 +1,11 @@
 package io.quorate.service.declaration;
 
+import io.quorate.base.text.Suggestion;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.declaration.DeclaredCluster.Server;
 import io.quorate.service.declaration.DeclaredCluster.Value;
 import io.quorate.service.declaration.StoredClusters.Cluster;
-import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

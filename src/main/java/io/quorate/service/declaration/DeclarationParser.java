@@ -1,10 +1,10 @@
 package io.quorate.service.declaration;
 
+import io.quorate.base.text.Suggestion;
 import io.quorate.service.Rejected;
 import io.quorate.service.declaration.DeclaredCluster.Server;
 import io.quorate.service.declaration.DeclaredCluster.Value;
 import io.quorate.service.declaration.DeclaredCluster.Values;
-import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,6 +6,7 @@ import static io.quorate.service.declaration.DeclarationParser.PROMOTION_RULE;
 import static io.quorate.service.declaration.DeclarationParser.TAGS;
 
 import io.quorate.api.v2.DeclarationDocuments.DeclaredChange;
+import io.quorate.base.text.Suggestion;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
@@ -24,7 +25,6 @@ import io.quorate.statemachine.MetadataChange.PutTag;
 import io.quorate.statemachine.MetadataChange.SetPermanentRule;
 import io.quorate.statemachine.MetadataChange.WithdrawCandidate;
 import io.quorate.statemachine.ServerMetadata;
-import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

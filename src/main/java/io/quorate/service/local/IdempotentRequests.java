@@ -1,6 +1,6 @@
 package io.quorate.service.local;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WallTime;

@@ -1,7 +1,8 @@
 package io.quorate.service.local;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.run.RequestRegistry;
@@ -11,7 +12,6 @@ import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.takeover.TakeoverService;
 import io.quorate.service.port.TakeoverCommands;
-import io.quorate.settings.RecoveryKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

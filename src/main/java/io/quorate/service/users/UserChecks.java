@@ -2,13 +2,13 @@ package io.quorate.service.users;
 
 import io.quorate.config.Checks;
 import io.quorate.config.Configuration;
+import io.quorate.config.keys.HttpSecurityKeys;
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.OidcKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.UserKeys;
 import io.quorate.model.users.Grant;
 import io.quorate.model.users.UserDirectory;
-import io.quorate.settings.HttpSecurityKeys;
-import io.quorate.settings.Key;
-import io.quorate.settings.OidcKeys;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.UserKeys;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -1,6 +1,10 @@
 package io.quorate.supervision.isolation;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -8,13 +12,9 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ForcedReadOnly;
 import io.quorate.reconcile.plan.IsolationFence;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.MetadataChange;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.quorate.supervision.peers;
 
 import io.quorate.config.Checks;
 import io.quorate.config.Configuration;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import java.util.Arrays;
 import java.util.List;
 

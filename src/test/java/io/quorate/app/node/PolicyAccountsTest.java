@@ -4,8 +4,8 @@ import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.Accounts.Account;
 import io.quorate.model.Secret;
-import io.quorate.mysql.Accounts.Account;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.ReplicatedPolicies;
 import io.quorate.readmodel.FakeLog;

@@ -1,7 +1,7 @@
 package io.quorate.bench.fleet;
 
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.WriteProbeTable;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.WriteProbeTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

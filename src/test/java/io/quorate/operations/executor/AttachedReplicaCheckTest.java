@@ -3,8 +3,8 @@ package io.quorate.operations.executor;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Topologies;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.run.FakeServers;
 import java.time.Duration;

@@ -2,15 +2,15 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.Cloning.CloneStatus.State;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topologies;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.Cloning;
-import io.quorate.mysql.Cloning.CloneStatus.State;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.FakeServers;

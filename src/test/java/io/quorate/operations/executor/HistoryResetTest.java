@@ -2,6 +2,10 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.FailingTransaction;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -11,10 +15,6 @@ import io.quorate.model.Topologies;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.mysql.FailingTransaction;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.TransactionHistory;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.RefusalCode;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.operations.executor;
 
-import io.quorate.concurrent.Tasks;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.Topologies;
 import java.time.Duration;
 import java.time.Instant;

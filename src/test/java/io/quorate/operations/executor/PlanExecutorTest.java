@@ -2,7 +2,7 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel.Positioning;

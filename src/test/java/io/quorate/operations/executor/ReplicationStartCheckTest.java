@@ -2,10 +2,10 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.operations.run.FakeServers;

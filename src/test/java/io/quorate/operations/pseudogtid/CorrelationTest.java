@@ -2,10 +2,10 @@ package io.quorate.operations.pseudogtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ManualTasks;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;

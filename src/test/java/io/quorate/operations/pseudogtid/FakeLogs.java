@@ -1,5 +1,10 @@
 package io.quorate.operations.pseudogtid;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.BinlogEvent;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.model.ChannelSecurity;
@@ -9,11 +14,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.BinlogEvent;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.EmptyBinaryLogs;
 import java.time.Duration;
 import java.util.ArrayList;

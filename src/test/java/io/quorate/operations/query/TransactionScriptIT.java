@@ -2,14 +2,14 @@ package io.quorate.operations.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.binlog.RawEvent;
+import io.quorate.adapters.mysql.binlog.TransactionScriptCollector;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.MySqlFixture;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.binlog.RawEvent;
-import io.quorate.mysql.binlog.TransactionScriptCollector;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.ClientPrograms;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

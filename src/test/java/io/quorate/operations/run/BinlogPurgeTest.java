@@ -2,9 +2,9 @@ package io.quorate.operations.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.BinlogPurge;
 import io.quorate.operations.plan.BinlogStep;
 import java.util.ArrayList;

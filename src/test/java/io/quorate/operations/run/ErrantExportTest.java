@@ -3,12 +3,12 @@ package io.quorate.operations.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.binlog.RawEvent;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.binlog.RawEvent;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.sim.EventLoop;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimBinlogEvents;

@@ -1,7 +1,7 @@
 package io.quorate.operations.run;
 
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.sql.ServerException;
 import java.util.List;
 
 /** The binary log of a {@link FakeServer}. It stores no events; each write is only added to the server's call list. */

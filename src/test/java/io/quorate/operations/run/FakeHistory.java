@@ -1,11 +1,11 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.FailingTransaction;
+import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.mysql.FailingTransaction;
-import io.quorate.mysql.TransactionHistory;
 import java.util.Optional;
 
 /** The transaction history of a fake server, whose binary log always agrees with its replication position. */

@@ -1,5 +1,8 @@
 package io.quorate.operations.run;
 
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
@@ -11,9 +14,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.Cloning;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

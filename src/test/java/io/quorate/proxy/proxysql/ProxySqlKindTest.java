@@ -2,10 +2,10 @@ package io.quorate.proxy.proxysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.Values;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.settings.Key;
-import io.quorate.settings.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.NonRegisteringDriver;
+import io.quorate.adapters.mysql.TestCertificates;
+import io.quorate.base.tls.PassphrasePrompt;
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyRoute;
-import io.quorate.mysql.TestCertificates;
 import io.quorate.proxy.Proxy;
 import io.quorate.proxy.ProxyException;
-import io.quorate.tls.PassphrasePrompt;
-import io.quorate.tls.TlsContexts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.quorate.publishing.external;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.kv.Publication;
-import io.quorate.kv.Stamp;
+import io.quorate.adapters.kv.Publication;
+import io.quorate.adapters.kv.Stamp;
 import io.quorate.statemachine.KeyValueChange.PutKeyValues;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
 import io.quorate.statemachine.KeyValues;

@@ -4,8 +4,8 @@ import static io.quorate.readmodel.SampleServers.NOW;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.kv.Publication;
-import io.quorate.kv.Stamp;
+import io.quorate.adapters.kv.Publication;
+import io.quorate.adapters.kv.Stamp;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ServerStatus;

@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.DurabilityPolicy;
-import io.quorate.regex.UserPattern;
 import java.util.List;
 
 /** Test shorthands for {@link RecoveryPolicy}. */

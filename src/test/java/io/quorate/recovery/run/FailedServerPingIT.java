@@ -1,13 +1,13 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.adapters.mysql.MySqlSettingsFixtures;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.MySqlSettingsFixtures;
-import io.quorate.mysql.ServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;

@@ -2,8 +2,8 @@ package io.quorate.recovery.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
-import io.quorate.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.base.concurrent.ThreadTasks;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,18 @@
 package io.quorate.recovery.run;
 
-import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
-import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.MySqlSettingsFixtures;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookResult;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.FailureSummary;
@@ -20,11 +25,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Secret;
 import io.quorate.model.Topology;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.MySqlSettingsFixtures;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;

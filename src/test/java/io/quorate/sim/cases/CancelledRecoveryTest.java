@@ -3,9 +3,9 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import java.time.Duration;
 import java.util.List;

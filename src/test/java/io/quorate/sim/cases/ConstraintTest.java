@@ -2,10 +2,10 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerLocation;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Downtime;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;

@@ -2,9 +2,9 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.ClassificationKeys;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.ClassificationKeys;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;

@@ -2,7 +2,7 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Write;
 import java.time.Duration;

@@ -2,14 +2,14 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
-import io.quorate.mysql.ReplicationThreads;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.RecoveryChange;

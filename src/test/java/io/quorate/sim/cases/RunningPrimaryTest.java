@@ -2,9 +2,9 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimServer;
 import io.quorate.statemachine.MetadataChange;

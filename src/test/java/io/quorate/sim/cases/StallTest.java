@@ -2,10 +2,10 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Acknowledgers;
-import io.quorate.settings.DiscoveryKeys;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;

@@ -3,7 +3,7 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.Diagnosis;
-import io.quorate.settings.RecoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinlogEvent;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinlogEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

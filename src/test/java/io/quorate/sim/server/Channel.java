@@ -1,13 +1,13 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

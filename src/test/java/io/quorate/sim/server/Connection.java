@@ -1,9 +1,9 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

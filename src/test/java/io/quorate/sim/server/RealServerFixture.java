@@ -1,15 +1,15 @@
 package io.quorate.sim.server;
 
-import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 
-import io.quorate.concurrent.Tasks;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.MySqlFixture;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxException;

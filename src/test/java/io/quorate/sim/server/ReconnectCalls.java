@@ -1,8 +1,8 @@
 package io.quorate.sim.server;
 
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

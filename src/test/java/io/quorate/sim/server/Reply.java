@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

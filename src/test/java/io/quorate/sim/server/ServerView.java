@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogStart;
@@ -17,7 +18,6 @@ import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ReplicationStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

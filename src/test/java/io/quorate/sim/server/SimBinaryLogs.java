@@ -1,12 +1,12 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.BinlogEvent;
+import io.quorate.adapters.mysql.binlog.RawEvent;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.BinlogEvent;
-import io.quorate.mysql.binlog.RawEvent;
-import io.quorate.mysql.sql.ServerException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

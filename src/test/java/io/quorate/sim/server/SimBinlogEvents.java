@@ -1,9 +1,9 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.binlog.RawEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.quorate.sim.server;
 
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.sql.ServerException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

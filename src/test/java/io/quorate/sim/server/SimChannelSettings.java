@@ -1,10 +1,10 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Secret;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

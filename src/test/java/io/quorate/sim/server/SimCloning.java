@@ -1,10 +1,10 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.Cloning;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

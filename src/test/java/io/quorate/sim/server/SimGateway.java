@@ -1,5 +1,18 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.Clients;
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -7,19 +20,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.BinaryLogs;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.Clients;
-import io.quorate.mysql.Cloning;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.ServerLifecycle;
-import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.TransactionHistory;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.concurrent.Tasks}.
+ * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.base.concurrent.Tasks}.
  */
 public final class SimGateway implements ServerGateway {
 

@@ -1,12 +1,12 @@
 package io.quorate.sim.server;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.CanaryConnection;
+import io.quorate.adapters.mysql.IdentityReader;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TableName;
-import io.quorate.mysql.CanaryConnection;
-import io.quorate.mysql.IdentityReader;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.ServerGateways;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,15 +1,15 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.FailingTransaction;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.mysql.FailingTransaction;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.TransactionHistory;
-import io.quorate.mysql.sql.ServerException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

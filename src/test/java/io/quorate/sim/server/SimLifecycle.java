@@ -1,8 +1,8 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.ServerVersion;
-import io.quorate.mysql.ServerLifecycle;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

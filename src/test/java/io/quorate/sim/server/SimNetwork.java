@@ -1,10 +1,10 @@
 package io.quorate.sim.server;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.sql.ServerException;
-import io.quorate.mysql.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

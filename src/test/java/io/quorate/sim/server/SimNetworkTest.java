@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.sim.EventLoop;
 import io.quorate.sim.SimTasks;
 import java.time.Duration;

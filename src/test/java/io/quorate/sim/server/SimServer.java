@@ -1,5 +1,9 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.Cloning.CloneStatus;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
@@ -7,10 +11,6 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.Cloning.CloneStatus;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.SourceChange;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

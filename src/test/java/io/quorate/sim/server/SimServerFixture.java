@@ -1,8 +1,8 @@
 package io.quorate.sim.server;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.ServerGateways;
 import io.quorate.sim.EventLoop;
 import java.time.Duration;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.Clients;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
-import io.quorate.mysql.Clients;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

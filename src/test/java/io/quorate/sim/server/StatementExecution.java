@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-import io.quorate.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.ServerException;
 import org.jspecify.annotations.Nullable;
 
 /** A statement running on a simulated server. Like a real statement, it keeps running after its caller has given up. */

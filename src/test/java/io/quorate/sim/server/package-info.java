@@ -1,6 +1,6 @@
 /**
  * A deterministic model of MySQL 8 and MariaDB servers with GTIDs, their clients and their network, behind the real
- * {@link io.quorate.mysql.ServerGateway}. Start with {@link io.quorate.sim.server.SimNetwork}.
+ * {@link io.quorate.adapters.mysql.ServerGateway}. Start with {@link io.quorate.sim.server.SimNetwork}.
  *
  * <p>{@code ServerContract} runs the same tests on this model and on real servers. Add a test there for each behavior
  * that you add here.

@@ -2,6 +2,7 @@ package io.quorate.http.v1.recovery;
 
 import io.quorate.api.Json;
 import io.quorate.api.v1.KeyJson;
+import io.quorate.base.text.Plurals;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -9,7 +10,6 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Acknowledgements;
-import io.quorate.text.Plurals;
 import java.util.concurrent.CompletionStage;
 
 /** Acknowledges recoveries, so that they no longer block the next recovery. */

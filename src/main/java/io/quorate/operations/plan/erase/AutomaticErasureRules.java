@@ -1,10 +1,10 @@
 package io.quorate.operations.plan.erase;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.erase.ErasureFacts.Failure;
-import io.quorate.text.ShellWord;
 import java.util.Optional;
 
 /** The further checks of the {@link ErasureGate} for a copy that no operator has requested. */

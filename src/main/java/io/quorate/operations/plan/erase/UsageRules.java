@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.erase;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -11,7 +12,6 @@ import io.quorate.model.health.Use;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.text.ShellWord;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -16,7 +17,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.text.Plurals;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -27,7 +28,6 @@ import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -11,7 +12,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.PurgedGtidCheck;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.Rejoin.RejoinServers;
-import io.quorate.text.ShellWord;
 import java.util.Optional;
 
 /** Compares the transactions of a rejoining server with those of its new source. */

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -7,7 +8,6 @@ import io.quorate.model.Topology;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.regex.UserPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

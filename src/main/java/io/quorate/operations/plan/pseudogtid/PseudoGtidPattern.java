@@ -1,6 +1,6 @@
 package io.quorate.operations.plan.pseudogtid;
 
-import io.quorate.regex.UserPattern;
+import io.quorate.base.regex.UserPattern;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;

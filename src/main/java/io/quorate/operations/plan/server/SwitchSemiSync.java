@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.server;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -15,7 +16,6 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.operations.plan.Step.Threads;
 import io.quorate.operations.plan.move.RelayLogLossCheck;
-import io.quorate.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

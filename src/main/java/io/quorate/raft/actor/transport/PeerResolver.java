@@ -12,7 +12,7 @@ import akka.io.dns.CachePolicy;
 import akka.io.dns.DnsProtocol;
 import akka.io.dns.ResourceRecord;
 import com.typesafe.config.Config;
-import io.quorate.dns.NameLookups;
+import io.quorate.base.dns.NameLookups;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;

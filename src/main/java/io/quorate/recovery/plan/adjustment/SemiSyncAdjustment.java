@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.adjustment;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -22,7 +23,6 @@ import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.operations.plan.server.CommitRelease;
 import io.quorate.operations.plan.server.SemiSyncBalance;
 import io.quorate.operations.plan.server.SwitchSemiSync;
-import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.adjustment;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -20,7 +21,6 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.server.SwitchReadOnly;
-import io.quorate.text.Plurals;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

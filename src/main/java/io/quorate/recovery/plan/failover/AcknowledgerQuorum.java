@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
@@ -14,7 +15,6 @@ import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -8,7 +9,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.recovery.plan.ReplicaPosition;
-import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

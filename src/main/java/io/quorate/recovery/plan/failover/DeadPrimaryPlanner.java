@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.base.text.ShellWord;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
@@ -22,8 +24,6 @@ import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.plan.SemiSyncRoles;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.base.regex.UserPattern;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
@@ -20,8 +22,6 @@ import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
-import io.quorate.regex.UserPattern;
-import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

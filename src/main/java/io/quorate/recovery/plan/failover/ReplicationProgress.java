@@ -1,9 +1,9 @@
 package io.quorate.recovery.plan.failover;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.text.Plurals;
 
 /**
  * How much of a primary's transactions a server has. With GTIDs this is a GTID set. Without GTIDs it is a position in

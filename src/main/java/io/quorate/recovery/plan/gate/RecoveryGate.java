@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.gate;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -12,7 +13,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
-import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

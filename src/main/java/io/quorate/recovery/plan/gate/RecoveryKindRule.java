@@ -1,11 +1,11 @@
 package io.quorate.recovery.plan.gate;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.RecoveryKind;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.settings.RecoveryKeys;
 import java.util.Optional;
 
 /**

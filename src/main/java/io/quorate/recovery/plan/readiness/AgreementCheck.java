@@ -1,11 +1,11 @@
 package io.quorate.recovery.plan.readiness;
 
 import io.quorate.analysis.Diagnosis;
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.Tally;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.text.ShellWord;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -10,7 +11,6 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.readiness.Warning.Kind;
-import io.quorate.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

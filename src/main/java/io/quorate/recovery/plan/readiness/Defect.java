@@ -1,12 +1,12 @@
 package io.quorate.recovery.plan.readiness;
 
 import io.quorate.analysis.Severity;
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
-import io.quorate.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.base.text.ShellWord;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
@@ -19,7 +20,6 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.failover.InFlightRisk;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.readiness.Warning.Kind;
-import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

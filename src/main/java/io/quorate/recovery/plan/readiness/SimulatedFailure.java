@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
@@ -12,7 +13,6 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
-import io.quorate.settings.ClassificationKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.base.text.Plurals;
+import io.quorate.base.text.ShellWord;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
@@ -14,9 +17,6 @@ import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.failover.SuspendedGuarantee;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.settings.DurabilityKeys;
-import io.quorate.text.Plurals;
-import io.quorate.text.ShellWord;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
-import io.quorate.regex.UserPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.BusyClient;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Downtime;
@@ -19,7 +20,6 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.recovery.plan.failover.Objection;
 import io.quorate.recovery.plan.failover.TakeoverCandidates;
-import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
@@ -12,7 +13,6 @@ import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.plan.SemiSyncRoles;
-import io.quorate.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.control;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;

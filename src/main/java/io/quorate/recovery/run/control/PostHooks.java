@@ -1,9 +1,9 @@
 package io.quorate.recovery.run.control;
 
+import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.adapters.hooks.RoleSwap;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookValues;
-import io.quorate.hooks.RoleSwap;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;

@@ -1,11 +1,11 @@
 package io.quorate.recovery.run.control;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookResult;
-import io.quorate.hooks.HookValues;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.claims.ClaimPriority;

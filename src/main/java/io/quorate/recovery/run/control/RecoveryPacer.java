@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.control;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.time.Instant;

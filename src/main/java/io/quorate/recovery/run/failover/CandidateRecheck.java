@@ -1,14 +1,14 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;

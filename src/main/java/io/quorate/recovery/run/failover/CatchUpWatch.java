@@ -1,14 +1,14 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.ReplicaPosition;

@@ -1,19 +1,19 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.base.text.Plurals;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
 import io.quorate.model.WriteOutage;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.RecoveryContext;
-import io.quorate.text.Plurals;
 import java.time.Duration;
 import java.util.Optional;
 

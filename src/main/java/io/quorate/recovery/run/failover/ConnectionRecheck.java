@@ -1,13 +1,13 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.run.IntentWriter;
 import io.quorate.recovery.run.LoweredTimeouts;

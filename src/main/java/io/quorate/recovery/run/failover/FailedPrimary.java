@@ -1,9 +1,9 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.hooks.HookContext;
 import io.quorate.analysis.StallPolicy;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookContext;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;

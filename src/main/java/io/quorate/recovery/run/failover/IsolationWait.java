@@ -1,10 +1,10 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.Set;
 

@@ -1,11 +1,11 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.failover.LastWrites;

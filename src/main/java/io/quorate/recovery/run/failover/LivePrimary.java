@@ -1,14 +1,14 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.analysis.StallPolicy;
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.run.StatusWriter;

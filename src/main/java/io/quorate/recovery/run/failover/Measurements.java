@@ -1,8 +1,8 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Step;

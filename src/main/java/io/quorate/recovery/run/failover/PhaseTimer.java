@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;

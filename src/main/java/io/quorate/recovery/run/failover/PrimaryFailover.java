@@ -1,10 +1,10 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;

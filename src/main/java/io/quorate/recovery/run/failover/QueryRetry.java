@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.model.Annotations;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -8,7 +9,6 @@ import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryContext;
-import io.quorate.settings.ClassificationKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

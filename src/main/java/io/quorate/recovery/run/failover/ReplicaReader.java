@@ -1,10 +1,10 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;

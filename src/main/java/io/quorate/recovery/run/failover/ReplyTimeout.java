@@ -1,7 +1,7 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Tasks;
-import io.quorate.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 import java.util.Collection;
 

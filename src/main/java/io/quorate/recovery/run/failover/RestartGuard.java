@@ -1,10 +1,10 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.TimedQuery;

@@ -1,6 +1,8 @@
 package io.quorate.recovery.run.failover;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -10,8 +12,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerSteps;

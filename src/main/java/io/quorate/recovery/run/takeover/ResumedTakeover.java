@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;

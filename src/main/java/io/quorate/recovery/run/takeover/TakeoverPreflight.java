@@ -1,7 +1,11 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.concurrent.Deadline;
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -12,10 +16,6 @@ import io.quorate.model.ReservedTags;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.PlanningResult.Refusal;

@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;

@@ -1,11 +1,11 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.concurrent.Deadline;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.RecoveryContext;

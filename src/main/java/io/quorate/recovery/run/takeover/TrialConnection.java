@@ -1,11 +1,11 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
-import io.quorate.mysql.ChannelOption;
-import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ReplicationCredentials;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;

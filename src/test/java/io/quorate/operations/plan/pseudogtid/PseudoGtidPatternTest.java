@@ -2,7 +2,7 @@ package io.quorate.operations.plan.pseudogtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.regex.UserPattern;
+import io.quorate.base.regex.UserPattern;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.Measurement;
@@ -14,7 +15,6 @@ import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
-import io.quorate.regex.UserPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

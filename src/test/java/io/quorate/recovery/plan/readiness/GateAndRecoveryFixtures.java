@@ -6,6 +6,7 @@ import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.read
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
@@ -19,7 +20,6 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
-import io.quorate.regex.UserPattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.Scenario;
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -28,7 +29,6 @@ import io.quorate.recovery.plan.RecoveryPolicy.LostServers;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.plan.gate.RecoveryGate;
-import io.quorate.regex.UserPattern;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.takeover;
 import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 
 import io.quorate.analysis.Scenario;
+import io.quorate.base.regex.UserPattern;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
@@ -11,7 +12,6 @@ import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
-import io.quorate.regex.UserPattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.quorate.recovery.run.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookResult;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

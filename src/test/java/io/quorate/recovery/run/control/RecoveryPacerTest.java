@@ -2,7 +2,7 @@ package io.quorate.recovery.run.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
 import java.util.ArrayList;

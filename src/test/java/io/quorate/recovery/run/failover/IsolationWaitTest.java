@@ -2,12 +2,12 @@ package io.quorate.recovery.run.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.Key;
+import io.quorate.config.keys.RaftKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.settings.Key;
-import io.quorate.settings.RaftKeys;
-import io.quorate.settings.RecoveryKeys;
-import io.quorate.settings.Values;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,14 +4,14 @@ import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.run.takeover.TakeoverFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.concurrent.Tasks;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ManualTasks;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.run.RecoveryOutcome;

@@ -1,12 +1,12 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.concurrent.Tasks;
-import io.quorate.concurrent.ThreadTasks;
+import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.hooks.HookRunner;
+import io.quorate.adapters.hooks.HookSettings;
+import io.quorate.adapters.hooks.HookSettingsFixtures;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.hooks.HookContext;
-import io.quorate.hooks.HookRunner;
-import io.quorate.hooks.HookSettings;
-import io.quorate.hooks.HookSettingsFixtures;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;

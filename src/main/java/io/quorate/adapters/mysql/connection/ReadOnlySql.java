@@ -1,0 +1,43 @@
+package io.quorate.adapters.mysql.connection;
+
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The statements that change no server. Only these may be sent by an observe-only node, or be sent a second time. */
+final class ReadOnlySql {
+
+    /** Makes the server refuse writes that are not visible in the SQL text, such as those of a stored function. */
+    static final String SESSION_SETUP = "SET SESSION TRANSACTION READ ONLY";
+
+    /**
+     * Matches quoted text and comments, which are removed before a statement is checked. Executable comments are not
+     * matched, because the server runs their content as SQL.
+     */
+    private static final Pattern QUOTED_OR_COMMENT = Pattern.compile(
+            "'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|/\\*(?!M?!).*?\\*/|(?:--\\s|#)[^\\n]*+",
+            Pattern.DOTALL);
+
+    private static final Pattern ALLOWED = Pattern.compile(
+            "[\\s(]*+(?:(?:SELECT|SHOW)\\b(?!.*\\b(?:OUTFILE|DUMPFILE)\\b).*"
+                    + "|WITH\\b(?!.*\\b(?:UPDATE|DELETE|OUTFILE|DUMPFILE)\\b).*"
+                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|lock_wait_timeout)\\b)"
+                    + "(?!.*\\b(?:GLOBAL|PERSIST)).*)?",
+            Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
+
+    private ReadOnlySql() {}
+
+    static boolean allows(String sql) {
+        return Stream.of(QUOTED_OR_COMMENT.matcher(sql).replaceAll(" ").split(";", -1))
+                .allMatch(statement -> ALLOWED.matcher(statement).matches());
+    }
+
+    /** Throws if a statement is not allowed. The error omits the statement, which may contain a password. */
+    static void require(List<String> statements) throws SQLException {
+        if (!statements.stream().allMatch(ReadOnlySql::allows)) {
+            throw SqlErrors.notSent("the statement was not sent, because ObserveOnly allows only SELECT and SHOW");
+        }
+    }
+}

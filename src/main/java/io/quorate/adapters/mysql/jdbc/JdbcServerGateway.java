@@ -1,0 +1,496 @@
+package io.quorate.adapters.mysql.jdbc;
+
+import io.quorate.adapters.mysql.Accounts;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
+import io.quorate.adapters.mysql.Clients;
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.UserQuery;
+import io.quorate.adapters.mysql.connection.ConnectionGuard;
+import io.quorate.adapters.mysql.connection.ServerConnection;
+import io.quorate.adapters.mysql.probe.BlockageReader;
+import io.quorate.adapters.mysql.probe.InstanceReader;
+import io.quorate.adapters.mysql.probe.ProbeRows;
+import io.quorate.adapters.mysql.probe.ProbeScript;
+import io.quorate.adapters.mysql.probe.ServerKeyResolver;
+import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.probe.ServerUptime;
+import io.quorate.adapters.mysql.resolve.KnownPeers;
+import io.quorate.adapters.mysql.resolve.RegisteredNames;
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SessionRunner;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Privileges;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Implements {@link ServerGateway} with MySQL Connector/J, for all flavors. */
+final class JdbcServerGateway implements ServerGateway {
+
+    /** Added to the timeout of a call that waits inside the server. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
+
+    /**
+     * Extra time before the watchdog aborts a ping. The socket timeout already ends the ping of an unresponsive server,
+     * so this limit matters only if the reply arrives very slowly, byte by byte.
+     */
+    private static final Duration PING_GRACE_PERIOD = Duration.ofSeconds(30);
+
+    private final ConnectionGuard guard;
+    private final Supplier<MySqlSettings> settingsSupplier;
+    private MySqlSettings settings;
+    private final KnownPeers peers;
+    private final RegisteredNames registeredNames;
+    private final Function<MySqlSettings.TimeLimits, Limits> limitsSelector;
+    private volatile Duration callTimeout;
+    private final ProbeScript script;
+    private final KnownProcess knownProcess = new KnownProcess();
+    private InstanceReader reader;
+    private final ReplicationCommands commands;
+    private final NetTimeoutOverride netTimeoutOverride;
+    private final BinaryLogs binaryLogs;
+    private final TransactionHistory history;
+    private final ChannelSettings channelSettings;
+    private final Clients clients;
+    private final Cloning cloning;
+    private volatile BooleanSupplier areVariableNamesOutdated = () -> false;
+
+    /**
+     * @param accounts used to log in to a clone donor
+     * @param settingsSupplier read again before each probe
+     * @param limitsSelector selects the timeouts of this gateway
+     */
+    JdbcServerGateway(
+            ConnectionGuard guard,
+            Supplier<MySqlSettings> settingsSupplier,
+            Accounts accounts,
+            KnownPeers peers,
+            RegisteredNames registeredNames,
+            NetTimeoutOverride netTimeoutOverride,
+            ServerUptime uptime,
+            Function<MySqlSettings.TimeLimits, Limits> limitsSelector) {
+        this.netTimeoutOverride = netTimeoutOverride;
+        this.guard = guard;
+        this.settingsSupplier = settingsSupplier;
+        this.settings = settingsSupplier.get();
+        this.peers = peers;
+        this.registeredNames = registeredNames;
+        this.limitsSelector = limitsSelector;
+        this.callTimeout = limitsSelector.apply(settings.limits()).call();
+        this.script = new ProbeScript(guard.key(), settings.probing(), uptime);
+        String credentialsQuery = settings.probing().queries().getOrDefault(UserQuery.REPLICATION_CREDENTIALS, "");
+        this.commands = new ReplicationCommands(script, credentialsQuery);
+        this.reader = new InstanceReader(settings.probing(), peers);
+        SessionRunner calls = new TimedCalls();
+        this.binaryLogs = new JdbcBinaryLogs(calls, commands);
+        this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
+        this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
+        this.cloning = new JdbcCloning(calls, accounts);
+        this.channelSettings = new JdbcChannelSettings(
+                calls, commands, credentialsQuery, settings.probing().replicationAccount());
+    }
+
+    /** @param condition tested before each probe */
+    void rereadVariableNamesIf(BooleanSupplier condition) {
+        areVariableNamesOutdated = condition;
+    }
+
+    @Override
+    public InstanceKey key() {
+        return guard.key();
+    }
+
+    @Override
+    public void ping(Duration timeout) throws ServerException {
+        guard.call(
+                timeout,
+                new GatewayCall<Boolean>((connection, deadline) -> {
+                    connection.ping(deadline.limit());
+                    return true;
+                }) {
+                    @Override
+                    public Duration gracePeriod() {
+                        return PING_GRACE_PERIOD;
+                    }
+                });
+    }
+
+    @Override
+    public void onDisconnect(Runnable listener) {
+        guard.onDisconnect(listener);
+    }
+
+    @Override
+    public Optional<Duration> replyWaitTime() {
+        return guard.replyWaitTime();
+    }
+
+    @Override
+    public Instance probe() throws ServerException {
+        MySqlSettings.TimeLimits configuredLimits = settingsSupplier.get().limits();
+        Limits selectedLimits = limitsSelector.apply(configuredLimits);
+        callTimeout = selectedLimits.call();
+        guard.configure(selectedLimits.read(), configuredLimits.connectionLifetime());
+        Instance instance = guard.call(callTimeout, new GatewayCall<Instance>(this::probe) {
+            @Override
+            public boolean hasPartialResult() {
+                return script.hasResponded();
+            }
+
+            @Override
+            public boolean isRepeatable() {
+                return true;
+            }
+        });
+        if (!instance.impairments().missingPrivileges().isEmpty()
+                && script.accountHasRoles()
+                && instance.impairments().missingPrivileges().stream()
+                        .anyMatch(privilege -> Privileges.isRequired(privilege, /* makesWritable= */ true))) {
+            // Reconnect for the next probe. Default roles are activated at login, so only a new connection sees a
+            // privilege that was added through a role.
+            guard.close();
+        }
+        return instance;
+    }
+
+    private Instance probe(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException {
+        applyReload();
+        netTimeoutOverride.restoreAfterInterruptedCall(connection);
+        if (areVariableNamesOutdated.getAsBoolean()) {
+            script.reloadProfile(connection);
+        }
+        ProbeRows rows = script.run(connection);
+        script.adminInterface().ifPresent(guard::setAdminInterface);
+        InstanceKey ownKey =
+                ServerKeyResolver.of(key(), settings.nameResolution().ownName(), rows);
+        peers.recordOwnName(key(), ownKey);
+        Instance instance = reader.read(ownKey, rows);
+        // A binlog server may report its source's UUID as its own.
+        peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
+        registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
+        knownProcess.accept();
+        return instance;
+    }
+
+    /**
+     * Applies reloaded settings. Call only while holding the connection's lock, which also guards {@code script} and
+     * {@code reader}.
+     */
+    private void applyReload() {
+        MySqlSettings latestSettings = settingsSupplier.get();
+        if (!latestSettings.equals(settings)) {
+            settings = latestSettings;
+            script.configure(latestSettings.probing());
+            reader = new InstanceReader(latestSettings.probing(), peers);
+        }
+    }
+
+    @Override
+    public Duration uptime() throws ServerException {
+        return call(callTimeout, JdbcServerLifecycle::uptime);
+    }
+
+    @Override
+    public ReplicationStatus readStatus() throws ServerException {
+        return call(callTimeout, this::readStatus);
+    }
+
+    private ReplicationStatus readStatus(Session session) throws SQLException {
+        return reader.readStatus(script.readStatus(session));
+    }
+
+    @Override
+    public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
+        return call(callTimeout, commands::readBinlogEnd);
+    }
+
+    @Override
+    public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
+        call(callTimeout, connection -> commands.startUntil(connection, channel, until));
+    }
+
+    @Override
+    public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
+        call(callTimeout, connection -> {
+            if (threads != ReplicationThreads.IO) {
+                new PartialTransaction(this::readStatus, commands, channel).rollBack(connection);
+            }
+            return commands.stop(connection, channel, threads);
+        });
+    }
+
+    @Override
+    public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
+        call(callTimeout, connection -> commands.start(connection, channel, threads));
+    }
+
+    @Override
+    public void startReplicationWithShortTimeout(String channel) throws ServerException {
+        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
+        call(callTimeout, connection -> {
+            reconnection.startWithShortTimeout(connection);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
+            throws ServerException {
+        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
+        return call(callTimeout, connection -> {
+            commands.unstoredAccounts().requireRestartable(connection, channel);
+            return reconnection.attempt(connection, timeout, mayStart);
+        });
+    }
+
+    @Override
+    public void requireRestartable(String channel) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.unstoredAccounts().requireRestartable(connection, channel);
+            return true;
+        });
+    }
+
+    @Override
+    public void restoreNetTimeout() throws ServerException {
+        if (netTimeoutOverride.isLowered()) {
+            call(callTimeout, connection -> {
+                netTimeoutOverride.restore(connection);
+                return true;
+            });
+        }
+    }
+
+    @Override
+    public void restoreNetTimeout(long lowered, long original) throws ServerException {
+        call(callTimeout, connection -> {
+            netTimeoutOverride.undo(connection, new NetTimeoutOverride.TimeoutChange(original, lowered));
+            return true;
+        });
+    }
+
+    @Override
+    public Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException {
+        return new TrialChannel(this, new TimedCalls(), commands, netTimeoutOverride)
+                .connect(source, credentials, options);
+    }
+
+    @Override
+    public long netTimeout() throws ServerException {
+        return call(callTimeout, NetTimeoutOverride::readSeconds);
+    }
+
+    @Override
+    public Optional<Duration> ioErrorAge(String channel) throws ServerException {
+        return call(callTimeout, connection -> IoErrorAge.read(connection, commands.version(connection), channel));
+    }
+
+    @Override
+    public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
+        RelayLogDrain drain = new RelayLogDrain(this::readStatus, commands, channel);
+        return call(timeout.plus(GRACE_PERIOD), connection -> drain.await(connection, timeout));
+    }
+
+    @Override
+    public boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException {
+        return call(
+                timeout.plus(GRACE_PERIOD),
+                connection -> set.isEmpty() || commands.awaitExecuted(connection, set, timeout));
+    }
+
+    @Override
+    public void changeSource(String channel, SourceChange change) throws ServerException {
+        SourceChange resolvedChange = registeredNames.withRegisteredName(change);
+        call(callTimeout, connection -> {
+            commands.changeSource(connection, channel, resolvedChange);
+            return true;
+        });
+    }
+
+    @Override
+    public void resetReplication(String channel) throws ServerException {
+        call(callTimeout, connection -> commands.run(connection, dialect -> dialect.resetReplicaAll(channel)));
+    }
+
+    @Override
+    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
+            throws ServerException {
+        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
+        call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
+            if (!readOnly) {
+                knownProcess.requireUnchanged(connection);
+            }
+            commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
+            return true;
+        });
+    }
+
+    @Override
+    public void setSemiSyncSource(boolean enabled) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncSourceVariable, enabled);
+            return true;
+        });
+    }
+
+    @Override
+    public void setSemiSyncReplica(boolean enabled) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);
+            return true;
+        });
+    }
+
+    @Override
+    public void loadSemiSyncPlugins() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.install(connection, script.reloadProfile(connection));
+            return script.reloadProfile(connection);
+        });
+    }
+
+    @Override
+    public void limitSemiSyncStopWait() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.limitStopWait(connection, script.loadProfile(connection));
+            return true;
+        });
+    }
+
+    @Override
+    public void configureSemiSync(SemiSyncSettings semiSyncSettings) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.configureSemiSync(connection, semiSyncSettings);
+            return true;
+        });
+    }
+
+    @Override
+    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(
+                callTimeout,
+                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).enable(events));
+    }
+
+    @Override
+    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(
+                callTimeout,
+                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events));
+    }
+
+    @Override
+    public void killQuery(long connectionId) throws ServerException {
+        call(callTimeout, connection -> connection.query(Statements.killQuery(connectionId)));
+    }
+
+    @Override
+    public BinaryLogs binaryLogs() {
+        return binaryLogs;
+    }
+
+    @Override
+    public TransactionHistory history() {
+        return history;
+    }
+
+    @Override
+    public ChannelSettings channelSettings() {
+        return channelSettings;
+    }
+
+    @Override
+    public Clients clients() {
+        return clients;
+    }
+
+    @Override
+    public ServerLifecycle lifecycle() {
+        return new JdbcServerLifecycle(new TimedCalls());
+    }
+
+    @Override
+    public Cloning cloning() {
+        return cloning;
+    }
+
+    @Override
+    public void close() {
+        guard.close();
+    }
+
+    private <T> T call(Duration timeout, ConnectionFunction<T> call) throws ServerException {
+        return guard.call(timeout, new GatewayCall<T>((connection, deadline) -> call.apply(connection)));
+    }
+
+    /** Runs calls with the gateway's timeout. */
+    private final class TimedCalls implements SessionRunner {
+        @Override
+        public <T> T call(SessionCallback<T> call) throws ServerException {
+            return JdbcServerGateway.this.call(callTimeout, call::run);
+        }
+    }
+
+    private interface ConnectionFunction<T> {
+        T apply(ServerConnection connection) throws SQLException, ServerException;
+    }
+
+    private interface CallBody<T> {
+        T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException;
+    }
+
+    /** A call that discards the cached server profile and dialect whenever the connection is replaced. */
+    private class GatewayCall<T> implements ConnectionGuard.Call<T> {
+
+        private final CallBody<T> body;
+
+        GatewayCall(CallBody<T> body) {
+            this.body = body;
+        }
+
+        @Override
+        public T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException {
+            knownProcess.onCallStarted();
+            T result = body.run(connection, deadline);
+            knownProcess.onCallSucceeded();
+            return result;
+        }
+
+        @Override
+        public void onReconnect() {
+            script.reset();
+            commands.reset();
+            knownProcess.onReconnect();
+        }
+    }
+
+    /**
+     * @param read the read timeout
+     * @param call the timeout of a whole call, unless the call has its own
+     */
+    record Limits(Duration read, Duration call) {}
+}

@@ -1,0 +1,307 @@
+package io.quorate.adapters.mysql.jdbc;
+
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.dialect.Dialect;
+import io.quorate.adapters.mysql.probe.ProbeScript;
+import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerVersion;
+import io.quorate.model.gtid.GtidSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends replication statements in the server's dialect. If the server rejects the syntax that its version suggests, the
+ * alternative dialect is tried, and kept if it works. Used by one thread at a time.
+ */
+public final class ReplicationCommands {
+
+    /** Long waits are split into shorter ones, so that none hits the read timeout. */
+    private static final Duration MAX_SINGLE_WAIT = Duration.ofSeconds(2);
+    /** {@code Unknown system variable}. */
+    private static final int NO_SUCH_VARIABLE = 1193;
+
+    private static final int NO_SUCH_CHANNEL = 3074;
+
+    /** MariaDB's error for an unknown channel. */
+    private static final int NO_SUCH_CONNECTION = 1617;
+
+    private final ProbeScript probeScript;
+    private final UnstoredAccounts unstoredAccounts;
+    private @Nullable Dialect dialect;
+
+    /**
+     * @param probeScript supplies the server's profile
+     * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
+     */
+    public ReplicationCommands(ProbeScript probeScript, String credentialsQuery) {
+        this.probeScript = probeScript;
+        this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
+    }
+
+    UnstoredAccounts unstoredAccounts() {
+        return unstoredAccounts;
+    }
+
+    /** Discards the cached dialect after a reconnect. */
+    void reset() {
+        dialect = null;
+    }
+
+    Dialect dialect(Session session) throws SQLException {
+        Dialect cachedDialect = dialect;
+        if (cachedDialect == null) {
+            cachedDialect = Dialect.of(probeScript.loadProfile(session).version());
+            dialect = cachedDialect;
+        }
+        return cachedDialect;
+    }
+
+    ServerVersion version(Session session) throws SQLException {
+        return probeScript.loadProfile(session).version();
+    }
+
+    public boolean isMariaDb(Session session) throws SQLException {
+        return probeScript.loadProfile(session).version().isMariaDb();
+    }
+
+    /** One row for each binlog dump thread. */
+    List<Row> dumpThreads(Session session) throws SQLException {
+        boolean hasPerformanceSchema = probeScript.loadProfile(session).hasPerformanceSchema();
+        return queryFirstSupported(session, dialect(session).dumpThreads(hasPerformanceSchema));
+    }
+
+    /** One row for each failed worker of the channel, with the column {@code gtid}. */
+    List<Row> failingTransactions(Session session, String channel) throws SQLException {
+        return queryFirstSupported(session, dialect(session).failingTransactions(channel));
+    }
+
+    /** Runs the first variant that the server supports. Returns no rows if there are no variants. */
+    private static List<Row> queryFirstSupported(Session session, List<String> variants) throws SQLException {
+        for (String variant : variants.subList(0, Math.max(0, variants.size() - 1))) {
+            try {
+                return session.query(variant);
+            } catch (SQLException e) {
+                if (!SqlErrors.isUnknownToServer(e)) {
+                    throw e;
+                }
+            }
+        }
+        return variants.isEmpty() ? List.of() : session.query(variants.get(variants.size() - 1));
+    }
+
+    List<Row> run(Session session, Function<Dialect, String> statement) throws SQLException {
+        Dialect preferredDialect = dialect(session);
+        try {
+            return session.query(statement.apply(preferredDialect));
+        } catch (SQLException e) {
+            Optional<Dialect> alternativeDialect = preferredDialect.alternative();
+            if (alternativeDialect.isEmpty() || !SqlErrors.isUnknownToServer(e)) {
+                throw e;
+            }
+            List<Row> result = queryOrRethrow(session, statement.apply(alternativeDialect.get()), e);
+            dialect = alternativeDialect.get();
+            return result;
+        }
+    }
+
+    /** Throws the first error if the server does not know the alternative syntax either. */
+    private static List<Row> queryOrRethrow(Session session, String statement, SQLException firstError)
+            throws SQLException {
+        try {
+            return session.query(statement);
+        } catch (SQLException secondError) {
+            if (SqlErrors.isUnknownToServer(secondError)) {
+                firstError.addSuppressed(secondError);
+                throw firstError;
+            }
+            throw secondError;
+        }
+    }
+
+    /**
+     * Changes the source and sets the channel's current heartbeat period again, because the server would otherwise
+     * reset the period to its default.
+     */
+    void changeSource(Session session, String channel, SourceChange change) throws SQLException {
+        SourceChange changeWithHeartbeat = change.withHeartbeat(heartbeatPeriod(session, channel));
+        run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
+        if (change.source().isValid() && needsPublicKey(session, channel)) {
+            run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
+        }
+    }
+
+    /**
+     * The channel's heartbeat period. Empty if the server rejects the query, because that must not prevent the change
+     * of source.
+     */
+    private Optional<String> heartbeatPeriod(Session session, String channel) throws SQLException {
+        try {
+            return session.query(dialect(session).heartbeats()).stream()
+                    .filter(row ->
+                            row.textOrEmpty("channel_name", "connection_name").equals(channel))
+                    .findFirst()
+                    .flatMap(row -> row.text("heartbeat_interval", "slave_heartbeat_period"));
+        } catch (SQLException e) {
+            if (e.getErrorCode() == 0) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** The channel's row of the replica status. */
+    Optional<Row> status(Session session, String channel) throws SQLException {
+        return queryFirstSupported(session, dialect(session).replicationStatus()).stream()
+                .filter(row ->
+                        row.textOrEmpty("channel_name", "connection_name").equalsIgnoreCase(channel))
+                .findFirst();
+    }
+
+    /** The options that the replica status shows; none if the channel does not exist. */
+    Map<ChannelOption, String> statusOptions(Session session, String channel) throws SQLException {
+        return ChannelOption.read(queryFirstSupported(session, dialect(session).replicationStatus()), channel);
+    }
+
+    /**
+     * Whether the channel must request the source's RSA public key. Without TLS or that key,
+     * {@code caching_sha2_password} works only while the account is in the source's authentication cache. On a new
+     * source the account is usually not cached, and the login fails with error 2061.
+     */
+    private boolean needsPublicKey(Session session, String channel) throws SQLException {
+        if (isMariaDb(session)) {
+            return false;
+        }
+        Map<ChannelOption, String> options = statusOptions(session, channel);
+        return "0".equals(options.get(ChannelOption.GET_PUBLIC_KEY))
+                && "0".equals(options.get(ChannelOption.SSL))
+                && !options.containsKey(ChannelOption.PUBLIC_KEY_PATH);
+    }
+
+    boolean start(Session session, String channel, ReplicationThreads threads) throws SQLException {
+        if (threads == ReplicationThreads.SQL) {
+            run(session, dialect -> dialect.start(channel, threads));
+        } else {
+            unstoredAccounts.start(session, channel, dialect -> dialect.start(channel, threads));
+        }
+        return true;
+    }
+
+    boolean startUntil(Session session, String channel, BinlogCoordinates until) throws SQLException {
+        unstoredAccounts.start(session, channel, dialect -> dialect.startUntil(channel, until));
+        return true;
+    }
+
+    /** A named channel that does not exist counts as stopped, as the default channel does. */
+    boolean stop(Session session, String channel, ReplicationThreads threads) throws SQLException {
+        if (threads != ReplicationThreads.SQL) {
+            unstoredAccounts.beforeStop(session, channel);
+        }
+        try {
+            run(session, dialect -> dialect.stop(channel, threads));
+        } catch (SQLException e) {
+            if (e.getErrorCode() != (isMariaDb(session) ? NO_SUCH_CONNECTION : NO_SUCH_CHANNEL)) {
+                throw e;
+            }
+        }
+        return true;
+    }
+
+    void configureSemiSync(Session session, SemiSyncSettings settings) throws SQLException {
+        ServerProfile profile = probeScript.reloadProfile(session);
+        session.queryAll(Statements.configureSemiSync(
+                settings,
+                profile.has("rpl_semi_sync_source_enabled"),
+                profile.version().isMariaDb()));
+    }
+
+    /** Empty if binary logging is off. */
+    Optional<BinlogCoordinates> readBinlogEnd(Session session) throws SQLException {
+        return run(session, dialect -> dialect.binlogPosition().get(0)).stream()
+                .findFirst()
+                .map(row -> BinlogCoordinates.binary(row.textOrEmpty("file"), row.numberOrZero("position")))
+                .filter(end -> !end.isEmpty());
+    }
+
+    /** The wait functions of both flavors return 0 if the set was executed, and another number on timeout. */
+    boolean awaitExecuted(Session session, GtidSet set, Duration timeout) throws SQLException {
+        CallDeadline deadline = CallDeadline.in(timeout);
+        do {
+            Duration maxWait = CallDeadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT);
+            Optional<String> result = Row.firstOf(run(session, dialect -> dialect.awaitExecuted(set, maxWait)));
+            if (result.isEmpty()) {
+                throw new SQLException("The server's GTID wait function returned no result for " + set.toLine());
+            }
+            if (result.get().equals("0")) {
+                return true;
+            }
+        } while (!deadline.isExpired());
+        return false;
+    }
+
+    /**
+     * Sets or clears {@code read_only}, and {@code super_read_only} with it. {@code super_read_only} implies
+     * {@code read_only}, so one statement sets both. When clearing, {@code super_read_only} goes first: some versions
+     * refuse to clear {@code read_only} alone, and others clear both.
+     *
+     * <p>The timeout is enforced by the server. A statement that only the client abandons would keep waiting for its
+     * locks, and could set the server read-only much later.
+     */
+    void setReadOnly(Session session, boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
+            throws SQLException {
+        ServerProfile profile = probeScript.loadProfile(session);
+        boolean hasSuperReadOnly = profile.has("super_read_only");
+        session.queryAll(Statements.of(profile.version())
+                .setReadOnly(readOnly, withSuperReadOnly, lockWaitTimeout, hasSuperReadOnly));
+    }
+
+    /**
+     * Sets a semi-sync variable. If the server seems to lack it, the variable names are read again, because the plugin
+     * may just have been installed. Without the plugin, disabling does nothing and enabling fails.
+     *
+     * @param variable selects the variable's name for this server
+     */
+    void setSemiSyncEnabled(Session session, Function<ServerProfile, String> variable, boolean enabled)
+            throws SQLException {
+        ServerProfile cachedProfile = probeScript.loadProfile(session);
+        ServerProfile profile =
+                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : probeScript.reloadProfile(session);
+        String name = variable.apply(profile);
+        if (!profile.has(name)) {
+            if (!enabled) {
+                return;
+            }
+            throw new SQLException(
+                    "No plugin for semi-synchronous replication is loaded; load it with "
+                            + installPluginSql(name, profile.version()),
+                    "HY000",
+                    NO_SUCH_VARIABLE);
+        }
+        session.query(Statements.setGlobal(name, enabled));
+    }
+
+    /**
+     * The statement that installs the plugin for this variable, for use in an error message. Plugin and variable were
+     * renamed in 8.0.26. The statement uses double quotes because orchestrator-client drops single quotes from
+     * messages.
+     */
+    static String installPluginSql(String variable, ServerVersion version) {
+        String oldPluginName = variable.replace("_enabled", "");
+        String plugin = version.isAtLeast(8, 0, 26)
+                ? oldPluginName.replace("_master", "_source").replace("_slave", "_replica")
+                : oldPluginName;
+        return "INSTALL PLUGIN " + plugin + " SONAME \"" + plugin.replace("rpl_semi_sync", "semisync") + ".so\"";
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads the state of a server. */
+@NullMarked
+package io.quorate.adapters.mysql.probe;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package io.quorate.base.concurrent;
+
+import akka.actor.typed.ActorSystem;
+import java.time.Duration;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+/** Schedules recurring tasks. A failed run is logged, because an uncaught exception would cancel all later runs. */
+public final class PeriodicTask {
+
+    private PeriodicTask() {}
+
+    /**
+     * Runs the task with a fixed delay before the first run and between runs.
+     *
+     * @param failureMessage logged if the task throws
+     * @param task must not block
+     */
+    public static void schedule(Duration delay, ActorSystem<?> system, String failureMessage, Runnable task) {
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        delay, delay, () -> runLoggingFailure(system, failureMessage, task), system.executionContext());
+    }
+
+    /** A scheduler on its own daemon thread, on which a cancelled task frees its memory at once. */
+    public static ScheduledThreadPoolExecutor newDaemonScheduler(String name) {
+        ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, work -> {
+            Thread thread = new Thread(work, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
+    }
+
+    private static void runLoggingFailure(ActorSystem<?> system, String failureMessage, Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            system.log().warn(failureMessage, e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Executors and periodic tasks. */
+@NullMarked
+package io.quorate.base.concurrent;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Executors and periodic tasks. */
-@NullMarked
-package io.quorate.concurrent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,68 @@
+package io.quorate.config.keys;
+
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.DurabilityPolicy.ToleratedLoss;
+
+/** Keys for the semi-sync settings that Quorate maintains. */
+public final class DurabilityKeys {
+
+    static final Area AREA = new Area("Durability");
+
+    public static final Key<String> DURABILITY = AREA.choice(
+                    "Durability", "unmanaged", "unmanaged", "async", "lossless", "lossless-cross-dc")
+            .from(Origin.QUORATE)
+            .perCluster("durability")
+            .doc("How Quorate [manages semi-sync](durability.md). With `\"unmanaged\"`, the operator sets it up."
+                    + " With `\"async\"`, Quorate keeps it off. With `\"lossless\"`, every commit waits for a"
+                    + " replica. With `\"lossless-cross-dc\"`, that replica is in another data center. Any value"
+                    + " but `\"unmanaged\"` overrides `EnforceExactSemiSyncReplicas` and"
+                    + " `RecoverLockedSemiSyncMaster`.");
+
+    public static final Key<Integer> ACKNOWLEDGEMENTS = AREA.nonNegativeInteger("DurabilityAcknowledgements", 1)
+            .between(1, 32)
+            .from(Origin.QUORATE)
+            .perCluster("acknowledgements")
+            .doc("How many replicas must receive each commit of a lossless cluster. MariaDB supports only 1.");
+
+    public static final Key<String> ON_TOO_FEW_REPLICAS = AREA.choice(
+                    "DurabilityOnTooFewReplicas", "block", "block", "continue")
+            .from(Origin.QUORATE)
+            .perCluster("onTooFewReplicas")
+            .doc("What happens when too few replicas of a lossless cluster can acknowledge. With `\"block\"`,"
+                    + " commits wait. With `\"continue\"`, Quorate lets commits succeed with fewer"
+                    + " acknowledgements, or none. Both raise a critical finding.");
+    public static final Key<Boolean> REFUSE_POSSIBLE_LOSS = AREA.flag("DurabilityRefusePossibleLoss", false)
+            .from(Origin.QUORATE)
+            .perCluster("refusePossibleLoss")
+            .doc("Refuse the failover of a lossless cluster whose commits did not wait for a replica, unless the"
+                    + " primary's last commit can be read. An operator can still name the successor.");
+    public static final Key<Boolean> REOPEN_PRIMARY = AREA.flag("DurabilityReopenPrimary", false)
+            .from(Origin.QUORATE)
+            .perCluster("reopenPrimary")
+            .doc("Make the primary of a lossless cluster writable again if it restarts read-only with all its"
+                    + " transactions. Unlike `RecoverNonWriteableMaster`, this leaves a primary read-only that an"
+                    + " operator has set so.");
+
+    private DurabilityKeys() {}
+
+    public static DurabilityPolicy policyIn(Values values) {
+        DurabilityPolicy.Mode mode = DurabilityPolicy.Mode.of(values.get(DURABILITY));
+        return new DurabilityPolicy(
+                mode,
+                values.get(ACKNOWLEDGEMENTS),
+                values.get(ON_TOO_FEW_REPLICAS).equalsIgnoreCase("block"),
+                toleratedLoss(values),
+                mode.isLossless() && values.get(REOPEN_PRIMARY));
+    }
+
+    /** A default value is not the user's consent to a loss. */
+    private static ToleratedLoss toleratedLoss(Values values) {
+        if (values.get(REFUSE_POSSIBLE_LOSS)) {
+            return ToleratedLoss.NONE;
+        }
+        Key<Boolean> refuseKnownLoss = RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS;
+        return values.isSetByUser(refuseKnownLoss) && !values.get(refuseKnownLoss)
+                ? ToleratedLoss.KNOWN
+                : ToleratedLoss.POSSIBLE;
+    }
+}

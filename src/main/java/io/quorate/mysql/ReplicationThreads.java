@@ -1,8 +1,0 @@
-package io.quorate.mysql;
-
-/** The threads of a channel that a statement starts or stops. */
-public enum ReplicationThreads {
-    BOTH,
-    IO,
-    SQL
-}

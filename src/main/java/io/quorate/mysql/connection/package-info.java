@@ -1,5 +1,0 @@
-/** Opens, guards and closes connections to monitored servers. */
-@NullMarked
-package io.quorate.mysql.connection;
-
-import org.jspecify.annotations.NullMarked;

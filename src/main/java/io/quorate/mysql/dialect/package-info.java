@@ -1,5 +1,0 @@
-/** The SQL of each server flavor and version. */
-@NullMarked
-package io.quorate.mysql.dialect;
-
-import org.jspecify.annotations.NullMarked;

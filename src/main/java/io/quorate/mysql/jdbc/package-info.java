@@ -1,5 +1,0 @@
-/** Implements the gateway interfaces with MySQL Connector/J. */
-@NullMarked
-package io.quorate.mysql.jdbc;
-
-import org.jspecify.annotations.NullMarked;

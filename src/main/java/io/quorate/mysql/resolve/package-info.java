@@ -1,5 +1,0 @@
-/** Resolves host names and identifies the servers behind them. */
-@NullMarked
-package io.quorate.mysql.resolve;
-
-import org.jspecify.annotations.NullMarked;

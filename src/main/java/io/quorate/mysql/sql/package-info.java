@@ -1,5 +1,0 @@
-/** Statements, rows and errors of one SQL session. */
-@NullMarked
-package io.quorate.mysql.sql;
-
-import org.jspecify.annotations.NullMarked;

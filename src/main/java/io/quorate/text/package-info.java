@@ -1,5 +1,0 @@
-/** Text functions that the server and the client jar share. Uses only the JDK. */
-@NullMarked
-package io.quorate.text;
-
-import org.jspecify.annotations.NullMarked;

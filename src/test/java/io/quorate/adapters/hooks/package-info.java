@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.adapters.hooks;
+
+import org.jspecify.annotations.NullMarked;

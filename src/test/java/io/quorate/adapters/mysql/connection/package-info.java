@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.adapters.mysql.connection;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.adapters.mysql.resolve;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.base.concurrent;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.concurrent;
-
-import org.jspecify.annotations.NullMarked;

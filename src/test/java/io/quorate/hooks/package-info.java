@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.hooks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.connection;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.dialect;
-
-import org.jspecify.annotations.NullMarked;

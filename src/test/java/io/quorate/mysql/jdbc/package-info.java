@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.jdbc;
-
-import org.jspecify.annotations.NullMarked;

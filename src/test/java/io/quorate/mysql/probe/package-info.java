@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.probe;
-
-import org.jspecify.annotations.NullMarked;

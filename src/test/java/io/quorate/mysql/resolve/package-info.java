@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.resolve;
-
-import org.jspecify.annotations.NullMarked;

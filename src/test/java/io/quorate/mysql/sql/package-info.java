@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.mysql.sql;
-
-import org.jspecify.annotations.NullMarked;
