@@ -45,48 +45,48 @@ class LayersTest {
             config.hooks: model
             adapters.hooks: config
             adapters.mysql: adapters.connector
-            journal: adapters.connector
+            consensus.journal: adapters.connector
             analysis:
             operations.plan:
             recovery.plan: analysis operations.plan
-            raft.core:
-            statemachine:
-            policy: analysis operations.plan recovery.plan statemachine
-            log: statemachine raft.core raft.actor journal
-            raft.actor: raft.core journal
+            consensus.raft.core:
+            consensus.statemachine:
+            policy: analysis operations.plan recovery.plan consensus.statemachine
+            consensus.log: consensus.statemachine consensus.raft.core consensus.raft.actor consensus.journal
+            consensus.raft.actor: consensus.raft.core consensus.journal
             probing: adapters.mysql
-            audit: statemachine log
-            operations: operations.plan adapters.mysql statemachine log audit
-            recovery.run: analysis operations.plan recovery.plan policy statemachine adapters.hooks adapters.kv adapters.mysql operations log audit
-            readmodel: analysis statemachine log
-            reconcile.plan: analysis operations.plan recovery.plan policy statemachine
-            reconcile: reconcile.plan analysis operations.plan recovery.plan policy statemachine adapters.mysql operations recovery.run \
-            readmodel log audit
-            supervision: config analysis operations.plan recovery.plan policy statemachine adapters.mysql adapters.hooks probing recovery.run \
-            operations readmodel audit log reconcile reconcile.plan
-            proxy: config adapters.connector statemachine
-            proxy.control: proxy publishing readmodel log statemachine recovery.run policy audit adapters.mysql operations
-            jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy statemachine
-            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy statemachine adapters.hooks adapters.mysql operations \
-            recovery.run readmodel log audit proxy
-            discovery: statemachine log readmodel supervision
-            publishing: statemachine readmodel
-            publishing.external: publishing config adapters.hooks adapters.kv log readmodel recovery.run statemachine
-            api: jobs.plan analysis operations.plan recovery.plan policy statemachine readmodel log
-            service: config analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing \
+            consensus.audit: consensus.statemachine consensus.log
+            operations: operations.plan adapters.mysql consensus.statemachine consensus.log consensus.audit
+            recovery.run: analysis operations.plan recovery.plan policy consensus.statemachine adapters.hooks adapters.kv adapters.mysql operations consensus.log consensus.audit
+            readmodel: analysis consensus.statemachine consensus.log
+            reconcile.plan: analysis operations.plan recovery.plan policy consensus.statemachine
+            reconcile: reconcile.plan analysis operations.plan recovery.plan policy consensus.statemachine adapters.mysql operations recovery.run \
+            readmodel consensus.log consensus.audit
+            supervision: config analysis operations.plan recovery.plan policy consensus.statemachine adapters.mysql adapters.hooks probing recovery.run \
+            operations readmodel consensus.audit consensus.log reconcile reconcile.plan
+            proxy: config adapters.connector consensus.statemachine
+            proxy.control: proxy publishing readmodel consensus.log consensus.statemachine recovery.run policy consensus.audit adapters.mysql operations
+            jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy consensus.statemachine
+            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy consensus.statemachine adapters.hooks adapters.mysql operations \
+            recovery.run readmodel consensus.log consensus.audit proxy
+            discovery: consensus.statemachine consensus.log readmodel supervision
+            publishing: consensus.statemachine readmodel
+            publishing.external: publishing config adapters.hooks adapters.kv consensus.log readmodel recovery.run consensus.statemachine
+            api: jobs.plan analysis operations.plan recovery.plan policy consensus.statemachine readmodel consensus.log
+            service: config analysis operations.plan recovery.plan policy consensus.statemachine operations api readmodel consensus.log consensus.audit publishing \
             jobs.plan proxy
             service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
-            readmodel log statemachine publishing jobs proxy
-            readiness: jobs.plan audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
-            log statemachine
-            findings: jobs.plan proxy service analysis operations.plan recovery.plan statemachine readmodel log
-            timeline: service api statemachine readmodel
-            http: config timeline service policy analysis statemachine operations.plan operations api readmodel log audit publishing \
+            readmodel consensus.log consensus.statemachine publishing jobs proxy
+            readiness: jobs.plan consensus.audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
+            consensus.log consensus.statemachine
+            findings: jobs.plan proxy service analysis operations.plan recovery.plan consensus.statemachine readmodel consensus.log
+            timeline: service api consensus.statemachine readmodel
+            http: config timeline service policy analysis consensus.statemachine operations.plan operations api readmodel consensus.log consensus.audit publishing \
             jobs.plan proxy
-            metrics: proxy service analysis recovery.plan statemachine api readmodel log
-            jmx: metrics service analysis recovery.plan statemachine api readmodel log
-            alerts.plan: statemachine
-            alerts: alerts.plan service statemachine log
+            metrics: proxy service analysis recovery.plan consensus.statemachine api readmodel consensus.log
+            jmx: metrics service analysis recovery.plan consensus.statemachine api readmodel consensus.log
+            alerts.plan: consensus.statemachine
+            alerts: alerts.plan service consensus.statemachine consensus.log
             setup: config service
             prepare: adapters.mysql operations.plan
             sandbox: setup
@@ -105,8 +105,8 @@ class LayersTest {
             "reconcile.plan",
             "alerts.plan",
             "jobs.plan",
-            "raft.core",
-            "statemachine",
+            "consensus.raft.core",
+            "consensus.statemachine",
             "policy");
 
     private static JavaClasses classes;
@@ -147,7 +147,7 @@ class LayersTest {
             return true;
         }
         if (COMMON_PACKAGES.contains(target) && !COMMON_PACKAGES.contains(layer)) {
-            return !Set.of("client", "cli", "jdbc", "raft.core").contains(layer);
+            return !Set.of("client", "cli", "jdbc", "consensus.raft.core").contains(layer);
         }
         return ALLOWED_IMPORTS.getOrDefault(layer, Set.of()).contains(target);
     }

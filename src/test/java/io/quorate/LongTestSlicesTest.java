@@ -13,10 +13,10 @@ class LongTestSlicesTest {
     void theTagMayBeOnAMethodAClassOrANestedClass() {
         assertThat(TESTS)
                 .contains(
-                        "io.quorate.raft.sim.RaftMutationIT#findsEveryDeliberateBug",
+                        "io.quorate.consensus.raft.sim.RaftMutationIT#findsEveryDeliberateBug",
                         "io.quorate.sim.mutation.SimulationMutationIT#aSeedCatchesTheBug",
-                        "io.quorate.journal.MysqlJournalIT")
-                .doesNotContain("io.quorate.raft.sim.RaftMutationIT#everyMutantIsDocumented");
+                        "io.quorate.consensus.journal.MysqlJournalIT")
+                .doesNotContain("io.quorate.consensus.raft.sim.RaftMutationIT#everyMutantIsDocumented");
     }
 
     @Test

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
-import io.quorate.raft.actor.transport.Payload;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.raft.actor.transport.Payload;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -31,8 +31,8 @@ class StoredNamesTest {
 
     @Test
     void theCodecsUseExactlyThePinnedNames() throws Exception {
-        ObjectMapper stateMapper = mapperOf("io.quorate.statemachine.StateCodec");
-        ObjectMapper controlMapper = mapperOf("io.quorate.raft.actor.transport.ControlCodec");
+        ObjectMapper stateMapper = mapperOf("io.quorate.consensus.statemachine.StateCodec");
+        ObjectMapper controlMapper = mapperOf("io.quorate.consensus.raft.actor.transport.ControlCodec");
         collectNames(stateMapper, "change", stateMapper.constructType(Change.class));
         collectNames(stateMapper, "state", stateMapper.constructType(ReplicatedState.class));
         collectNames(controlMapper, "message", controlMapper.constructType(Payload.class));

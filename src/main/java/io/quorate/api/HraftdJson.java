@@ -1,10 +1,10 @@
 package io.quorate.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.KeyWrite;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.KeyWrite;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.quorate.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.model.WallTime;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.MemberHealth;

@@ -1,8 +1,8 @@
 package io.quorate.discovery;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.FleetChange;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;

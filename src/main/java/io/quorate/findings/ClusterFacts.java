@@ -2,6 +2,7 @@ package io.quorate.findings;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -17,7 +18,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

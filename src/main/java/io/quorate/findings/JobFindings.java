@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.jobs.Job;
@@ -7,7 +8,6 @@ import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.WorkState;
 import io.quorate.service.port.JobCommands;
-import io.quorate.statemachine.JobRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorate.findings;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.findings.ServiceRules.ServiceFacts;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -19,8 +21,6 @@ import io.quorate.service.port.AlertCommands;
 import io.quorate.service.port.FindingQueries;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

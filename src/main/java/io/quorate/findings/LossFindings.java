@@ -1,11 +1,11 @@
 package io.quorate.findings;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

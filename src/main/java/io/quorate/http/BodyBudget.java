@@ -6,7 +6,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.scaladsl.model.EntityStreamSizeException;
 import akka.stream.Materializer;
 import akka.util.ByteString;
-import io.quorate.log.LogUnavailable;
+import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.service.Failures;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;

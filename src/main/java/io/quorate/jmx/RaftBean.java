@@ -1,6 +1,6 @@
 package io.quorate.jmx;
 
-import io.quorate.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.service.port.LocalMember;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

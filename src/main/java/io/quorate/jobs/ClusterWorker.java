@@ -1,6 +1,8 @@
 package io.quorate.jobs;
 
 import io.quorate.base.concurrent.Deadline;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.StepCheck;
 import io.quorate.model.InstanceKey;
@@ -14,8 +16,6 @@ import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.quorate.jobs;
 
-import io.quorate.audit.Audit;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.StepProgress;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.statemachine.JobRegistry;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,10 +2,14 @@ package io.quorate.jobs;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.log.ChangeRejected;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.jobs.plan.ClusterSnapshot;
-import io.quorate.log.ChangeRejected;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
@@ -16,10 +20,6 @@ import io.quorate.model.jobs.JobState;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.Optional;
 

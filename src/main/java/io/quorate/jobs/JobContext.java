@@ -1,5 +1,7 @@
 package io.quorate.jobs;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -7,8 +9,6 @@ import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.quorate.jobs;
 
+import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.jobs.plan.ClusterPlan;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.RequestCheck;
@@ -17,7 +18,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.statemachine.JobRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

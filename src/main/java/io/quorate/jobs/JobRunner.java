@@ -1,7 +1,10 @@
 package io.quorate.jobs;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.JobRegistry;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobSchedule;
@@ -9,9 +12,6 @@ import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.WorkState;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.StepGuard;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.JobRegistry;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.quorate.jobs;
 
+import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -13,7 +14,6 @@ import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.takeover.TakeoverService;
-import io.quorate.statemachine.JobRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

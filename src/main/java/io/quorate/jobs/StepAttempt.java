@@ -1,11 +1,11 @@
 package io.quorate.jobs;
 
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.Outcome;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,6 +1,7 @@
 package io.quorate.jobs;
 
 import io.quorate.base.concurrent.Deadline;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.jobs.plan.TakeoverTargets;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -10,7 +11,6 @@ import io.quorate.model.jobs.JobSchedule;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

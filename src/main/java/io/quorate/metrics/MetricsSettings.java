@@ -1,6 +1,6 @@
 package io.quorate.metrics;
 
-import io.quorate.log.StoreQuota;
+import io.quorate.consensus.log.StoreQuota;
 import io.quorate.model.Thresholds;
 import java.time.Duration;
 import java.util.function.Supplier;

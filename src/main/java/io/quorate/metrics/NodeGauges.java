@@ -1,9 +1,10 @@
 package io.quorate.metrics;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.StoreQuota;
-import io.quorate.log.StoreUsage;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.StoreQuota;
+import io.quorate.consensus.log.StoreUsage;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.WallTime;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.ServiceHealth;
@@ -11,7 +12,6 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.PublishingStatus;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.ReplicatedState;
 
 /** Sets the gauges of the node itself: health, size of the replicated state, publishing of primaries, and Raft. */
 final class NodeGauges {

@@ -1,6 +1,7 @@
 package io.quorate.metrics;
 
 import io.quorate.analysis.AnalysisChangelog;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
@@ -9,7 +10,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.FleetView;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

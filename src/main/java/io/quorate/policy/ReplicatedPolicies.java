@@ -1,6 +1,6 @@
 package io.quorate.policy;
 
-import io.quorate.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.ClusterRegistry;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;

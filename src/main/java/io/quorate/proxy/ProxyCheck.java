@@ -1,5 +1,6 @@
 package io.quorate.proxy;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -7,7 +8,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.publishing;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package io.quorate.readiness;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.ServerVerdict;
-import io.quorate.statemachine.MetadataChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

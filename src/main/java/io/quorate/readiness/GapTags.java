@@ -1,5 +1,6 @@
 package io.quorate.readiness;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -7,7 +8,6 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

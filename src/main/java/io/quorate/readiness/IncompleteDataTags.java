@@ -1,12 +1,12 @@
 package io.quorate.readiness;
 
 import io.quorate.base.concurrent.Scheduler;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.quorate.readiness;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.EmergencyAction;
-import io.quorate.audit.Audit;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;

@@ -2,6 +2,8 @@ package io.quorate.readiness;
 
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
@@ -10,8 +12,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

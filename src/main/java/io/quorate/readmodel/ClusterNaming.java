@@ -1,11 +1,11 @@
 package io.quorate.readmodel;
 
 import io.quorate.base.regex.UserPattern;
+import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.ClusterRegistry;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;

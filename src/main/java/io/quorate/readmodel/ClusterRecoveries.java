@@ -1,10 +1,10 @@
 package io.quorate.readmodel;
 
+import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge.Scope;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.RecoveryChange.Acknowledge.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.readmodel;
 
-import io.quorate.log.Leadership;
+import io.quorate.consensus.log.Leadership;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;

@@ -1,8 +1,8 @@
 package io.quorate.readmodel;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.quorate.readmodel;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.readmodel;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Downtime;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
@@ -8,7 +9,6 @@ import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.quorate.readmodel;
 
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.Diagnosis;
-import io.quorate.log.GuardedListener;
-import io.quorate.log.Leadership;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.GuardedListener;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;

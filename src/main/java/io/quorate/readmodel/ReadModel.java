@@ -1,7 +1,7 @@
 package io.quorate.readmodel;
 
-import io.quorate.log.Leadership;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.function.Consumer;
 

@@ -1,9 +1,9 @@
 package io.quorate.readmodel;
 
+import io.quorate.consensus.statemachine.TopologyChange.RecordTopologies;
 import io.quorate.model.Member;
 import io.quorate.model.TopologySnapshot;
 import io.quorate.model.TopologySnapshot.Placement;
-import io.quorate.statemachine.TopologyChange.RecordTopologies;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

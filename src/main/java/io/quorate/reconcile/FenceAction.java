@@ -2,6 +2,8 @@ package io.quorate.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
@@ -19,8 +21,6 @@ import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.FenceAttempts;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

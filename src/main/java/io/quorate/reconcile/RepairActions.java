@@ -2,6 +2,8 @@ package io.quorate.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
@@ -14,8 +16,6 @@ import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.run.FenceAttempt;
 import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

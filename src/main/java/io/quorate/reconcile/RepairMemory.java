@@ -1,13 +1,13 @@
 package io.quorate.reconcile;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.reconcile.plan.FenceRules;
 import io.quorate.reconcile.plan.RepairRules;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RepairProgress;
@@ -16,7 +17,6 @@ import io.quorate.reconcile.plan.ReplicationRepairRule;
 import io.quorate.reconcile.plan.ServerFacts;
 import io.quorate.reconcile.plan.ServerRepair;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

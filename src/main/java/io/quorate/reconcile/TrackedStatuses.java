@@ -1,14 +1,14 @@
 package io.quorate.reconcile;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,8 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -8,8 +10,6 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.operations.plan.Cause;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.DiscoveryCommands;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

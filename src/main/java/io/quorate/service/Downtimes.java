@@ -1,15 +1,15 @@
 package io.quorate.service;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

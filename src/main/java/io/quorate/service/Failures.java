@@ -1,9 +1,9 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.log.ChangeRejected;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.OutcomeUnknown;
+import io.quorate.consensus.log.ChangeRejected;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.log.OutcomeUnknown;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Cause;
 import java.net.ConnectException;

@@ -2,6 +2,7 @@ package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.base.text.ShellWord;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -15,7 +16,6 @@ import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.HostMatch;
 import io.quorate.readmodel.NameLookup;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
+import io.quorate.consensus.statemachine.Registrations.HostAttribute;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.operations.plan.Cause;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RegistrationChange.PutHostAttribute;
-import io.quorate.statemachine.Registrations.HostAttribute;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerMetadata;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 

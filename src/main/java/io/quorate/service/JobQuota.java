@@ -1,8 +1,8 @@
 package io.quorate.service;
 
+import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.users.Role;
-import io.quorate.statemachine.JobRegistry;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,9 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -10,9 +13,6 @@ import io.quorate.model.jobs.WorkState;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.Role;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.quorate.service;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;

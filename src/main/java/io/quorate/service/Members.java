@@ -1,7 +1,7 @@
 package io.quorate.service;
 
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.quorate.service;
 
+import io.quorate.consensus.statemachine.RegistrationChange.SubmitPool;
+import io.quorate.consensus.statemachine.Registrations.Pool;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.statemachine.RegistrationChange.SubmitPool;
-import io.quorate.statemachine.Registrations.Pool;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.KeyValueChange.Condition;
+import io.quorate.consensus.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.publishing.PrimaryEntries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.KeyValueChange.Condition;
-import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,6 +1,10 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange.SetRecoveriesDisabled;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
@@ -12,10 +16,6 @@ import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange.SetRecoveriesDisabled;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

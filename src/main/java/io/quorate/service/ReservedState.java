@@ -1,19 +1,19 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.RegistrationChange;
+import io.quorate.consensus.statemachine.Registrations;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReservedStatuses;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.RegistrationChange;
-import io.quorate.statemachine.Registrations;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,7 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.DiagnosisCode;
+import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -8,7 +9,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.RecoveryChange.Acknowledge;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,15 +1,15 @@
 package io.quorate.supervision;
 
 import io.quorate.base.concurrent.Mailbox;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.MapDifference;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.probing.Probers;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.MapDifference;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.ClusterContext;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.quorate.supervision;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.ClusterChange.RegisterCluster;
+import io.quorate.consensus.statemachine.ClusterChange.RemoveCluster;
+import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
+import io.quorate.consensus.statemachine.ClusterChange.UpdateCluster;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.ClusterRegistry.Entry;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.ClusterChange.RegisterCluster;
-import io.quorate.statemachine.ClusterChange.RemoveCluster;
-import io.quorate.statemachine.ClusterChange.RenameCluster;
-import io.quorate.statemachine.ClusterChange.UpdateCluster;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.ClusterRegistry.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

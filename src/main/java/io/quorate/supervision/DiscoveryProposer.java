@@ -1,11 +1,11 @@
 package io.quorate.supervision;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.FleetState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.FleetState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;

@@ -1,14 +1,14 @@
 package io.quorate.supervision;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.HousekeepingChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.HousekeepingChange;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

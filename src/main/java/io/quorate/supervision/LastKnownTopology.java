@@ -1,6 +1,12 @@
 package io.quorate.supervision;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.FleetState;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.FormerPrimaries;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -11,12 +17,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.FleetState;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.FormerPrimaries;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

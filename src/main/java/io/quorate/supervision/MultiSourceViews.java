@@ -1,11 +1,11 @@
 package io.quorate.supervision;
 
+import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.statemachine.ClusterRegistry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

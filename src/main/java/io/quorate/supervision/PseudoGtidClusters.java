@@ -1,7 +1,7 @@
 package io.quorate.supervision;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Observation;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.Diagnosis;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -17,7 +18,6 @@ import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.control.RecoveryRunner;
-import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.quorate.supervision;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;

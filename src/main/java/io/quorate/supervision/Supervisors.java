@@ -1,7 +1,10 @@
 package io.quorate.supervision;
 
 import io.quorate.base.concurrent.Mailbox;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -11,9 +14,6 @@ import io.quorate.model.WriteCheckResult;
 import io.quorate.probing.Probers;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.control.InterruptedRecoveries;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.quorate.timeline;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -7,7 +8,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.SuccessorChain;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

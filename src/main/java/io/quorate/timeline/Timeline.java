@@ -1,9 +1,9 @@
 package io.quorate.timeline;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.TimelineEntry;
 import io.quorate.model.WriteOutage;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

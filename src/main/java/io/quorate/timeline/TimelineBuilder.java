@@ -1,5 +1,7 @@
 package io.quorate.timeline;
 
+import io.quorate.consensus.statemachine.AuditHistory;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
@@ -8,8 +10,6 @@ import io.quorate.model.TimelineEntry;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.NameLookup;
-import io.quorate.statemachine.AuditHistory;
-import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.timeline.Timeline.Item;
 import java.time.Duration;
 import java.util.ArrayList;

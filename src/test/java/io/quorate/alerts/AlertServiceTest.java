@@ -5,7 +5,7 @@ import static io.quorate.alerts.AlertFixtures.receiver;
 import static io.quorate.alerts.AlertFixtures.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.peer.NoPeers;
+import io.quorate.consensus.log.peer.NoPeers;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Receiver;

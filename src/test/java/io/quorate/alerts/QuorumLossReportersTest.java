@@ -3,7 +3,7 @@ package io.quorate.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.alerts.QuorumLossReporters.Stance;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.nodes.PeerNode;
 import java.time.Duration;
 import java.util.HashMap;

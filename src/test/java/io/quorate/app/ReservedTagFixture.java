@@ -2,10 +2,10 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.LiveReadModel;
-import io.quorate.statemachine.MetadataChange;
 import java.lang.reflect.Field;
 
 /** Stores a tag as a crashed leader would have left it. No request can do that, and a node does not expose its log. */

@@ -5,14 +5,14 @@ import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rule
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.audit.Audit;
 import io.quorate.cluster.PlainHttp;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.log.StoreQuota;
 import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
-import io.quorate.log.StoreQuota;
 import io.quorate.metrics.MetricsSettings;
 import io.quorate.metrics.NodeMetrics;
 import io.quorate.metrics.Samples;

@@ -3,12 +3,12 @@ package io.quorate.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.RetryingKeyClient.Task;
-import io.quorate.raft.linearizability.HistoryFile;
-import io.quorate.raft.linearizability.LinearizabilityChecker;
-import io.quorate.raft.linearizability.Operation;
-import io.quorate.raft.linearizability.Operation.Kind;
-import io.quorate.raft.linearizability.Operation.Result;
-import io.quorate.raft.linearizability.Verdict;
+import io.quorate.consensus.raft.linearizability.HistoryFile;
+import io.quorate.consensus.raft.linearizability.LinearizabilityChecker;
+import io.quorate.consensus.raft.linearizability.Operation;
+import io.quorate.consensus.raft.linearizability.Operation.Kind;
+import io.quorate.consensus.raft.linearizability.Operation.Result;
+import io.quorate.consensus.raft.linearizability.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

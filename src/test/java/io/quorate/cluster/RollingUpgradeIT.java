@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.LongTestSlices;
 import io.quorate.app.upgrade.ReleasedClasses;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import io.quorate.statemachine.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;

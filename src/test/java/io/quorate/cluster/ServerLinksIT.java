@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.kv.EtcdServer;
 import io.quorate.adapters.kv.FakeConsul;
-import io.quorate.log.shared.SharedLogs;
+import io.quorate.consensus.log.shared.SharedLogs;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;

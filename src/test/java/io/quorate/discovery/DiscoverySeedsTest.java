@@ -2,10 +2,10 @@ package io.quorate.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
-import io.quorate.statemachine.FleetChange;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

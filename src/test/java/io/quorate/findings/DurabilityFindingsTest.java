@@ -3,13 +3,13 @@ package io.quorate.findings;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,12 +3,12 @@ package io.quorate.findings;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.Problem;
 import io.quorate.model.RepairProgress.State;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.statemachine.MetadataChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

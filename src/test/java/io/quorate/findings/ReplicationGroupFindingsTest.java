@@ -4,12 +4,12 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.Member;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
-import io.quorate.statemachine.ClusterChange;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,8 @@ package io.quorate.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.v2.PendingFailoverDocument;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.Topologies;
 import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.alerts.ReceiverType;
@@ -16,8 +18,6 @@ import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.ServiceHealth;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.headers.RawHeader;
-import io.quorate.log.FakeNodeCluster;
+import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.model.AuditRecord;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

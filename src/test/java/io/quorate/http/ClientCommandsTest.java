@@ -3,7 +3,7 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -2,9 +2,9 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.http.server.ApiRoutes;
 import io.quorate.http.server.SharedResources;
-import io.quorate.log.FakeNodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.server.ApiRoutes;
 import io.quorate.http.server.SharedResources;
-import io.quorate.log.FakeNodeCluster;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

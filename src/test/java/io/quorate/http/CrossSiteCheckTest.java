@@ -4,11 +4,11 @@ import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
+import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.server.ApiRoutes;
 import io.quorate.http.server.HttpServer;
 import io.quorate.http.server.SharedResources;
-import io.quorate.log.FakeNodeCluster;
 import io.quorate.service.port.Telemetry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.provision.Rebuild;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.FleetChange;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;

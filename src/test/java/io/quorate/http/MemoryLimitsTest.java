@@ -11,7 +11,7 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import io.quorate.api.HraftdJson;
 import io.quorate.api.Json;
-import io.quorate.log.LogUnavailable;
+import io.quorate.consensus.log.LogUnavailable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.OperationRegistry.OperationResult;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.move.Regroup;
@@ -9,7 +10,6 @@ import io.quorate.operations.plan.move.Repoint;
 import io.quorate.operations.plan.move.TakeSource;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.http.auth.AuthenticatorTest;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.RegistrationChange;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.log.RaftLog;
 import io.quorate.http.RaftNodes.Member;
-import io.quorate.log.RaftLog;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;

@@ -4,11 +4,11 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.jobs.Job;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.MetadataChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.FakeNodeCluster;
+import io.quorate.consensus.log.FakeNodeCluster;
 import org.junit.jupiter.api.Test;
 
 class SessionEndpointTest {

@@ -12,12 +12,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.audit.Audit;
-import io.quorate.audit.AuditTrail;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.audit.AuditTrail;
+import io.quorate.consensus.log.FakeNodeCluster;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.http.server.RootHandler;
-import io.quorate.log.FakeNodeCluster;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -47,7 +48,6 @@ import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands;
 import io.quorate.service.port.Telemetry;
-import io.quorate.statemachine.FleetChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -146,7 +146,7 @@ public final class TestNode implements AutoCloseable {
 
     private Audit audit() {
         return AuditTrail.of(
-                new io.quorate.audit.AuditSettings(true, Optional.empty(), false),
+                new io.quorate.consensus.audit.AuditSettings(true, Optional.empty(), false),
                 log,
                 key -> "",
                 InstantSource.fixed(NOW),

@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.http.auth.CurrentRights;
 import io.quorate.http.auth.UnixGroups;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.Principal;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.UserChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

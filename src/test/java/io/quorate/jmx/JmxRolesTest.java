@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
-import io.quorate.log.FakeNodeCluster;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Secret;
 import io.quorate.model.users.Identity;

@@ -1,6 +1,6 @@
 package io.quorate.mutation;
 
-import io.quorate.raft.core.RaftCore;
+import io.quorate.consensus.raft.core.RaftCore;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

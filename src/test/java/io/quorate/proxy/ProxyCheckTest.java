@@ -2,8 +2,8 @@ package io.quorate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Topologies;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,12 +3,12 @@ package io.quorate.readiness;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Annotations;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.MetadataChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

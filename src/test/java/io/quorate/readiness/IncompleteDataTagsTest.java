@@ -3,9 +3,9 @@ package io.quorate.readiness;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.MetadataChange;
 import org.junit.jupiter.api.Test;
 
 class IncompleteDataTagsTest {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.api.v2.ReadinessDocument;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.Topologies;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
@@ -17,8 +19,6 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.readiness.IsolationFencing;
 import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.recovery.plan.readiness.Warning;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.quorate.readmodel;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.OutcomeUnknown;
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.Transition;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

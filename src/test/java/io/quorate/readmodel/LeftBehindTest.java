@@ -9,11 +9,11 @@ import static io.quorate.readmodel.SampleServers.topology;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.RecoveryChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,11 +5,11 @@ import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.Member;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ClusterChange;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

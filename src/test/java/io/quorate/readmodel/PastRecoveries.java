@@ -1,13 +1,13 @@
 package io.quorate.readmodel;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -9,11 +9,11 @@ import static io.quorate.readmodel.SampleServers.topology;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.metrics.ClusterMetrics;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.FleetChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.Observation;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
@@ -23,8 +25,6 @@ import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

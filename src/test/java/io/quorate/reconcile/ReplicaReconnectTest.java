@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -20,7 +21,6 @@ import io.quorate.operations.run.FakeServers;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.reconcile.ReplicaReconnect.Permission;
 import io.quorate.reconcile.plan.ReconnectIntent;
-import io.quorate.statemachine.MetadataChange;
 import org.junit.jupiter.api.Test;
 
 /** Tests forced reconnects, which stop and restart a replica's I/O thread after committing the intent to do so. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
@@ -20,7 +21,6 @@ import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.RecoveryChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.findings.TestFleet;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.users.Permissions;
 import io.quorate.sim.SimJobs;
-import io.quorate.statemachine.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

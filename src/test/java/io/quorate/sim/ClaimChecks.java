@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
@@ -10,7 +11,6 @@ import io.quorate.operations.plan.server.SkipQuery;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

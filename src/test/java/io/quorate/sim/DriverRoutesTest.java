@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.proxies.Announcement;
 import io.quorate.proxy.ClusterProxies.DrainResult;
 import io.quorate.proxy.DriverRoutes;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.ReplicationGap;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Erasure;
@@ -8,9 +11,6 @@ import io.quorate.sim.server.SimBinlogEvents;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Transition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.SimServer;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Transition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

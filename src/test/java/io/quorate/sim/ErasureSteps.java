@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Statement;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,6 +3,8 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
@@ -12,8 +14,6 @@ import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.UserKeys;
+import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
@@ -16,8 +18,6 @@ import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Role;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Requester;
-import io.quorate.statemachine.JobChange;
-import io.quorate.statemachine.UserChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Transition;
 import java.util.Optional;
 
 /** Writes the committed changes to the trace, and counts the {@link Coverage} events among them. */

@@ -1,14 +1,14 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Transition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
@@ -9,7 +10,6 @@ import io.quorate.operations.plan.server.StartReplica;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.plan.server.SwitchSemiSync;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.statemachine.ClusterChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,15 +2,15 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

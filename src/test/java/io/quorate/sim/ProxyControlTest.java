@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -13,7 +14,6 @@ import io.quorate.proxy.ClusterProxies.DrainResult;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.StatementOutcome;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

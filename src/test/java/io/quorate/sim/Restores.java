@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,16 +1,16 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.PublishingKeys;
-import io.quorate.log.Leadership;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
 import io.quorate.sim.server.SimGateways;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

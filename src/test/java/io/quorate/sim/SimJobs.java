@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.jobs.Job;
@@ -14,7 +15,6 @@ import io.quorate.model.users.Permissions;
 import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Jobs;
 import io.quorate.service.Requester;
-import io.quorate.statemachine.JobChange;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.OutcomeUnknown;
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,18 +1,18 @@
 package io.quorate.sim;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge.Scope;
+import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.SimServer;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.RecoveryChange.Acknowledge.Scope;
-import io.quorate.statemachine.Transition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

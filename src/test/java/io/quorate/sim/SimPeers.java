@@ -1,6 +1,6 @@
 package io.quorate.sim;
 
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.nodes.PeerNode;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
-import io.quorate.log.Leadership;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.HousekeepingChange;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.Transition;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.HousekeepingChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -8,8 +10,6 @@ import io.quorate.reconcile.plan.ReconnectIntent;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
@@ -14,7 +15,6 @@ import io.quorate.model.findings.FindingSeverity;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.ClusterChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -3,14 +3,14 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,13 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange.LockServers;
+import io.quorate.consensus.statemachine.MetadataChange.PutTag;
+import io.quorate.consensus.statemachine.MetadataChange.UnlockServers;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -9,13 +16,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange.LockServers;
-import io.quorate.statemachine.MetadataChange.PutTag;
-import io.quorate.statemachine.MetadataChange.UnlockServers;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;

@@ -6,11 +6,11 @@ import static io.quorate.supervision.ClusterMatcher.PrimaryState.WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;
-import io.quorate.statemachine.ClusterRegistry;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -2,6 +2,7 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -12,7 +13,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
-import io.quorate.statemachine.RecoveryChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

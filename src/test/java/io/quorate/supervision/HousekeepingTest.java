@@ -2,16 +2,16 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.Topologies;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

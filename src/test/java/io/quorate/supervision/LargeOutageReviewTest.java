@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
-import io.quorate.log.Leadership;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -19,7 +20,6 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.RecoveryChange;
 import io.quorate.supervision.peers.Agreement;
 import java.time.Instant;
 import java.util.ArrayList;

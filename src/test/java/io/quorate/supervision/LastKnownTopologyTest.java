@@ -2,13 +2,13 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.StateCodec;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,14 +5,14 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topologies;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

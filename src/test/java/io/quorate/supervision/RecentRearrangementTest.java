@@ -5,14 +5,14 @@ import static io.quorate.model.Topologies.key;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.FleetChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;

@@ -3,14 +3,14 @@ package io.quorate.supervision;
 import static io.quorate.model.Topologies.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,14 +4,14 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.consensus.statemachine.AuditChange;
+import io.quorate.consensus.statemachine.History;
+import io.quorate.consensus.statemachine.HousekeepingChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.findings.TestFleet;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TimelineEntry;
 import io.quorate.readmodel.FleetView;
-import io.quorate.statemachine.AuditChange;
-import io.quorate.statemachine.History;
-import io.quorate.statemachine.HousekeepingChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

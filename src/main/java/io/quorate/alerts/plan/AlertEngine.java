@@ -1,5 +1,7 @@
 package io.quorate.alerts.plan;
 
+import io.quorate.consensus.statemachine.AlertChange.UpdateAlerts;
+import io.quorate.consensus.statemachine.AlertState;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.alerts.Alert;
 import io.quorate.model.alerts.AlertSettings;
@@ -10,8 +12,6 @@ import io.quorate.model.alerts.ReceiverStatus;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.findings.FindingsReport;
-import io.quorate.statemachine.AlertChange.UpdateAlerts;
-import io.quorate.statemachine.AlertState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

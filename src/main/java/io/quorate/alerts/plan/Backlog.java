@@ -1,7 +1,7 @@
 package io.quorate.alerts.plan;
 
+import io.quorate.consensus.statemachine.AlertState;
 import io.quorate.model.alerts.Notification;
-import io.quorate.statemachine.AlertState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

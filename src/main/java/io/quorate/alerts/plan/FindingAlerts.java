@@ -1,5 +1,6 @@
 package io.quorate.alerts.plan;
 
+import io.quorate.consensus.statemachine.AlertState;
 import io.quorate.model.alerts.Alert;
 import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Notification;
@@ -8,7 +9,6 @@ import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.statemachine.AlertState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,6 +1,8 @@
 package io.quorate.alerts.plan;
 
 import io.quorate.base.text.Plurals;
+import io.quorate.consensus.statemachine.AlertState;
+import io.quorate.consensus.statemachine.AlertState.RecoveryCursor;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -11,8 +13,6 @@ import io.quorate.model.alerts.Notification;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.statemachine.AlertState;
-import io.quorate.statemachine.AlertState.RecoveryCursor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

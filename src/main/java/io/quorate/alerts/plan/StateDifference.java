@@ -1,8 +1,8 @@
 package io.quorate.alerts.plan;
 
+import io.quorate.consensus.statemachine.AlertChange.UpdateAlerts;
+import io.quorate.consensus.statemachine.AlertState;
 import io.quorate.model.alerts.Notification;
-import io.quorate.statemachine.AlertChange.UpdateAlerts;
-import io.quorate.statemachine.AlertState;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;

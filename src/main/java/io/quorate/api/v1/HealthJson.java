@@ -3,7 +3,7 @@ package io.quorate.api.v1;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.api.Json;
 import io.quorate.api.Timestamps;
-import io.quorate.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.model.nodes.HealthProblem;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
-import io.quorate.statemachine.ServerMetadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

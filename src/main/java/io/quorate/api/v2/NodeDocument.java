@@ -1,7 +1,7 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.log.Leadership;
+import io.quorate.consensus.log.Leadership;
 import io.quorate.readmodel.NodeFacts;
 import java.time.Instant;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.nodes.Tally;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.plan.readiness.ReadinessForecast;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

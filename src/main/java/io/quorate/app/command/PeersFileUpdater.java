@@ -3,7 +3,7 @@ package io.quorate.app.command;
 import io.quorate.app.kv.PeersFile;
 import io.quorate.app.node.Node;
 import io.quorate.base.concurrent.PeriodicTask;
-import io.quorate.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,17 +9,17 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.raft.actor.RaftNodeSettings;
-import io.quorate.raft.actor.storage.LogWriter;
-import io.quorate.raft.actor.storage.SnapshotLoader;
-import io.quorate.raft.actor.storage.StoredSnapshot;
-import io.quorate.raft.core.log.DurableState;
-import io.quorate.raft.core.log.Entry;
-import io.quorate.raft.core.log.SnapshotMeta;
-import io.quorate.raft.core.log.Write;
-import io.quorate.raft.core.membership.Member;
-import io.quorate.raft.core.membership.RaftClusterId;
-import io.quorate.raft.core.membership.Suffrage;
+import io.quorate.consensus.raft.actor.RaftNodeSettings;
+import io.quorate.consensus.raft.actor.storage.LogWriter;
+import io.quorate.consensus.raft.actor.storage.SnapshotLoader;
+import io.quorate.consensus.raft.actor.storage.StoredSnapshot;
+import io.quorate.consensus.raft.core.log.DurableState;
+import io.quorate.consensus.raft.core.log.Entry;
+import io.quorate.consensus.raft.core.log.SnapshotMeta;
+import io.quorate.consensus.raft.core.log.Write;
+import io.quorate.consensus.raft.core.membership.Member;
+import io.quorate.consensus.raft.core.membership.RaftClusterId;
+import io.quorate.consensus.raft.core.membership.Suffrage;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -153,7 +153,8 @@ final class StoppedNode implements AutoCloseable {
                         durableState.log().lastIndex());
     }
 
-    private static Optional<io.quorate.raft.core.membership.Configuration> membership(DurableState durableState) {
+    private static Optional<io.quorate.consensus.raft.core.membership.Configuration> membership(
+            DurableState durableState) {
         for (long index = durableState.log().lastIndex();
                 index >= durableState.log().firstIndex();
                 index--) {
@@ -180,7 +181,8 @@ final class StoppedNode implements AutoCloseable {
                 index,
                 term,
                 Math.max(durableState.lastStampMillis(), System.currentTimeMillis()),
-                new Entry.Membership(new io.quorate.raft.core.membership.Configuration(clusterId, List.of(self))));
+                new Entry.Membership(
+                        new io.quorate.consensus.raft.core.membership.Configuration(clusterId, List.of(self))));
         write(List.of(
                 new Write.HardState(term, Optional.of(settings.node())), new Write.Splice(index, List.of(entry))));
         return "Done: Raft cluster " + clusterId + ", member " + settings.node()

@@ -1,13 +1,13 @@
 package io.quorate.app.command;
 
-import io.quorate.log.ReplicatedStateMachine;
-import io.quorate.raft.actor.AppliedState;
-import io.quorate.raft.actor.storage.StoredSnapshot;
-import io.quorate.raft.core.log.DurableState;
-import io.quorate.raft.core.log.Entry;
-import io.quorate.raft.core.log.Write;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.log.ReplicatedStateMachine;
+import io.quorate.consensus.raft.actor.AppliedState;
+import io.quorate.consensus.raft.actor.storage.StoredSnapshot;
+import io.quorate.consensus.raft.core.log.DurableState;
+import io.quorate.consensus.raft.core.log.Entry;
+import io.quorate.consensus.raft.core.log.Write;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.app.log;
 
 import io.quorate.app.settings.RaftSettingsMapper;
 import io.quorate.config.Configuration;
-import io.quorate.raft.actor.Peer;
+import io.quorate.consensus.raft.actor.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

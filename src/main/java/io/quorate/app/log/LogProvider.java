@@ -1,11 +1,11 @@
 package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
-import io.quorate.log.LogProgress;
-import io.quorate.log.NodeCluster;
-import io.quorate.log.ReplicatedLog;
-import io.quorate.log.peer.NoPeers;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.LogProgress;
+import io.quorate.consensus.log.NodeCluster;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.log.peer.NoPeers;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.service.port.LocalMember;
 import java.util.List;

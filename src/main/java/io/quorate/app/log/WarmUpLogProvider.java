@@ -1,7 +1,7 @@
 package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
-import io.quorate.log.SingleNodeLog;
+import io.quorate.consensus.log.SingleNodeLog;
 import io.quorate.service.port.LocalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

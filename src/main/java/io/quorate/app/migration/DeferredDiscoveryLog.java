@@ -1,10 +1,10 @@
 package io.quorate.app.migration;
 
-import io.quorate.log.ForwardingLog;
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.Outcome;
+import io.quorate.consensus.log.ForwardingLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.Outcome;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.quorate.app.node;
 
-import io.quorate.audit.Audit;
 import io.quorate.config.Finding;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.Reconfiguration;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.service.port.ConfigReloader;
 import java.util.List;
 import java.util.Optional;

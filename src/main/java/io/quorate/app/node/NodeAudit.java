@@ -1,10 +1,10 @@
 package io.quorate.app.node;
 
 import io.quorate.app.settings.AuditSettingsMapper;
-import io.quorate.audit.Audit;
-import io.quorate.audit.AuditTrail;
 import io.quorate.config.Configuration;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.audit.AuditTrail;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import java.time.InstantSource;

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.quorate.audit.SystemLog;
+import io.quorate.consensus.audit.SystemLog;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.RaftKeys;
-import io.quorate.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;

@@ -1,8 +1,8 @@
 package io.quorate.app.settings;
 
-import io.quorate.audit.AuditSettings;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.ProcessKeys;
+import io.quorate.consensus.audit.AuditSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.quorate.app.warmup;
 
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.statemachine.FleetChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

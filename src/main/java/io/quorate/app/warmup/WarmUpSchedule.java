@@ -2,7 +2,7 @@ package io.quorate.app.warmup;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ErrorText;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;

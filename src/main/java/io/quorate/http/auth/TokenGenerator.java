@@ -1,7 +1,7 @@
 package io.quorate.http.auth;
 
+import io.quorate.consensus.statemachine.RegistrationChange.GenerateAccessToken;
 import io.quorate.http.HttpSettings;
-import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.quorate.http.hraftd;
 
-import io.quorate.audit.Audit;
+import io.quorate.consensus.audit.Audit;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

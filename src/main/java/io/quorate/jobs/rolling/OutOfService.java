@@ -1,12 +1,12 @@
 package io.quorate.jobs.rolling;
 
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.jobs.JobContext;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingRestart;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.ServerMetadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorate.jobs.rolling;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.jobs.StepContext;
 import io.quorate.jobs.plan.ClusterSnapshot;
 import io.quorate.jobs.plan.rolling.RestartCatchUp;
@@ -15,7 +16,6 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Step;
-import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

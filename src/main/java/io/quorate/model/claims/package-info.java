@@ -1,4 +1,4 @@
-/** Who may change which servers. {@code statemachine.Claims} applies the rule to the replicated state. */
+/** Who may change which servers. {@code consensus.statemachine.Claims} applies the rule to the replicated state. */
 @NullMarked
 package io.quorate.model.claims;
 

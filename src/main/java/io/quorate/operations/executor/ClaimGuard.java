@@ -1,11 +1,11 @@
 package io.quorate.operations.executor;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
-import io.quorate.statemachine.Claims;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Optional;

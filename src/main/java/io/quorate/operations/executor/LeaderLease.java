@@ -1,7 +1,7 @@
 package io.quorate.operations.executor;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
 import java.util.Optional;
 
 /**

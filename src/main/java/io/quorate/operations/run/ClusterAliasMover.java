@@ -1,9 +1,9 @@
 package io.quorate.operations.run;
 
+import io.quorate.consensus.statemachine.MetadataChange.SetAliasOverride;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.OperationReport.FinishedRun;
-import io.quorate.statemachine.MetadataChange.SetAliasOverride;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;

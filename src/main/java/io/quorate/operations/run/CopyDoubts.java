@@ -1,5 +1,6 @@
 package io.quorate.operations.run;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
@@ -9,7 +10,6 @@ import io.quorate.model.Topology;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.provision.CopySource;
 import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

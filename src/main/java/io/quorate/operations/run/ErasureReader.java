@@ -2,6 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -18,7 +19,6 @@ import io.quorate.operations.plan.erase.ErasureFacts.Failure;
 import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.operations.plan.provision.Provisioning;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.quorate.operations.run;
 
+import io.quorate.consensus.statemachine.OperationRegistry.OperationResult;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.Preview;
-import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

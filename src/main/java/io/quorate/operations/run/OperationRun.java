@@ -2,6 +2,8 @@ package io.quorate.operations.run;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -27,8 +29,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.erase.Erasure;
 import io.quorate.operations.plan.move.Compatibility;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.model.users.RightsCheck;

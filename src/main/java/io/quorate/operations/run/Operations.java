@@ -1,11 +1,11 @@
 package io.quorate.operations.run;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.statemachine.Claims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.RegistrationChange.RecordInjectedPseudoGtid;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
@@ -9,7 +10,6 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidPattern;
 import io.quorate.operations.plan.pseudogtid.PseudoGtidTarget;
-import io.quorate.statemachine.RegistrationChange.RecordInjectedPseudoGtid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

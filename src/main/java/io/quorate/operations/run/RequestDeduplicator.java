@@ -1,7 +1,8 @@
 package io.quorate.operations.run;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.LogUnavailable;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.statemachine.OperationRegistry.Entry;
 import io.quorate.model.WallTime;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -11,7 +12,6 @@ import io.quorate.operations.run.RequestRegistry.IdConflict;
 import io.quorate.operations.run.RequestRegistry.New;
 import io.quorate.operations.run.RequestRegistry.Registration;
 import io.quorate.operations.run.RequestRegistry.Request;
-import io.quorate.statemachine.OperationRegistry.Entry;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

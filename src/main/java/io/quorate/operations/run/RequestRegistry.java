@@ -1,9 +1,9 @@
 package io.quorate.operations.run;
 
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.OperationChange;
-import io.quorate.statemachine.OperationRegistry.Entry;
-import io.quorate.statemachine.OperationRegistry.OperationResult;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.OperationChange;
+import io.quorate.consensus.statemachine.OperationRegistry.Entry;
+import io.quorate.consensus.statemachine.OperationRegistry.OperationResult;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,9 @@
 package io.quorate.operations.run;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
@@ -12,8 +14,6 @@ import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationReport.FinishedRun;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.MetadataChange.EndDowntime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,16 +1,16 @@
 package io.quorate.operations.run;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

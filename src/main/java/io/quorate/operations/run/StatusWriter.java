@@ -1,17 +1,17 @@
 package io.quorate.operations.run;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.SetServerStatus;
+import io.quorate.consensus.statemachine.StatusMigration;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import io.quorate.operations.executor.LeaderLease;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange.SetServerStatus;
-import io.quorate.statemachine.StatusMigration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

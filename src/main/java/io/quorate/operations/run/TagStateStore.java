@@ -1,5 +1,8 @@
 package io.quorate.operations.run;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
@@ -9,9 +12,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.executor.StepStateStore;
 import io.quorate.operations.plan.EquivalentCoordinates.ServerCoordinates;
 import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,13 +1,13 @@
 package io.quorate.proxy.control;
 
 import io.quorate.base.concurrent.Deadline;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.Announcement;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.proxy.DriverRoutes;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

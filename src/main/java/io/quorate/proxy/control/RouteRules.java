@@ -1,5 +1,6 @@
 package io.quorate.proxy.control;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
@@ -9,7 +10,6 @@ import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.proxy.ProxyCheck;
 import io.quorate.proxy.ProxyCheck.Verdict;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

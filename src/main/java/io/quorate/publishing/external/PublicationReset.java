@@ -1,8 +1,8 @@
 package io.quorate.publishing.external;
 
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.KeyValueChange;
-import io.quorate.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.KeyValueChange;
+import io.quorate.consensus.statemachine.KeyValues;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;

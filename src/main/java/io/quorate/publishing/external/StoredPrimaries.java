@@ -2,8 +2,8 @@ package io.quorate.publishing.external;
 
 import io.quorate.adapters.kv.Publication;
 import io.quorate.adapters.kv.Stamp;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.KeyWrite;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.KeyWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,13 @@
 package io.quorate.publishing.external;
 
 import io.quorate.adapters.kv.Publication;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.FormerAliasKeys;
+import io.quorate.consensus.statemachine.KeyValueChange.Condition;
+import io.quorate.consensus.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.publishing.HostNames;
@@ -9,12 +15,6 @@ import io.quorate.publishing.PrimaryEntries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.ReadModel;
-import io.quorate.statemachine.FormerAliasKeys;
-import io.quorate.statemachine.KeyValueChange.Condition;
-import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.quorate.reconcile.plan;
 import static io.quorate.model.health.SemiSyncCluster.isConnected;
 import static io.quorate.model.health.SemiSyncCluster.semiSync;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
@@ -19,7 +20,6 @@ import io.quorate.operations.plan.server.CommitRelease;
 import io.quorate.reconcile.plan.DurabilityStep.ProbeAgain;
 import io.quorate.reconcile.plan.DurabilityStep.RemoveRecord;
 import io.quorate.reconcile.plan.DurabilityStep.StoreRecord;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

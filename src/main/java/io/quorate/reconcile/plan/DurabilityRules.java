@@ -1,5 +1,8 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.DurabilityPolicy;
@@ -15,9 +18,6 @@ import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Role;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

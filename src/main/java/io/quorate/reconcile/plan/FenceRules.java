@@ -1,5 +1,7 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -9,8 +11,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.FormerPrimaries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

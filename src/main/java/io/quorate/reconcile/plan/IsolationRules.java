@@ -1,12 +1,12 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

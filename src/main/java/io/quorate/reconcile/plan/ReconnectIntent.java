@@ -1,8 +1,8 @@
 package io.quorate.reconcile.plan;
 
 import io.quorate.analysis.ForcedReconnect;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,11 +1,11 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
-import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.util.Optional;
 

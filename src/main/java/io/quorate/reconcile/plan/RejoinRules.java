@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -10,7 +11,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.reconcile.plan;
 
 import static io.quorate.model.ReservedTags.REPLACED_SOURCE_TAG;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -13,7 +14,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SingleServerOperation;
 import io.quorate.operations.plan.server.ResetReplica;
-import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -28,7 +29,6 @@ import io.quorate.operations.plan.Step.Threads;
 import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.move.Repoint;
 import io.quorate.operations.plan.server.SwitchReadOnly;
-import io.quorate.statemachine.ServerStatuses;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Optional;
 

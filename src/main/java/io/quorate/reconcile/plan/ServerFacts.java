@@ -1,5 +1,8 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -10,9 +13,6 @@ import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import io.quorate.policy.Policies;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.statemachine.Claims;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

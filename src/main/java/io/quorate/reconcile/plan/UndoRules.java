@@ -1,5 +1,6 @@
 package io.quorate.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Downtime;
@@ -19,7 +20,6 @@ import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.recovery.plan.adjustment.ReadOnlyUndo;
-import io.quorate.statemachine.Claims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

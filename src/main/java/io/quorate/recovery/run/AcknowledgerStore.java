@@ -1,12 +1,12 @@
 package io.quorate.recovery.run;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.SemiSyncRoles;
-import io.quorate.statemachine.MetadataChange;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
+import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
-import io.quorate.statemachine.RecoveryChange.RecordIntent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

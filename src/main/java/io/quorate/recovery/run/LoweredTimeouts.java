@@ -3,11 +3,11 @@ package io.quorate.recovery.run;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.operations.executor.StepStateStore;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 

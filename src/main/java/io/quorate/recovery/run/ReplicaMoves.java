@@ -1,6 +1,7 @@
 package io.quorate.recovery.run;
 
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -16,7 +17,6 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.recovery.plan.retry.RepointSteps;
-import io.quorate.statemachine.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

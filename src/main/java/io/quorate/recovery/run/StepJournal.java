@@ -1,9 +1,9 @@
 package io.quorate.recovery.run;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

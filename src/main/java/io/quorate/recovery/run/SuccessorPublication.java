@@ -1,9 +1,9 @@
 package io.quorate.recovery.run;
 
-import io.quorate.log.ReplicatedLog;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.quorate.recovery.run;
 
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
 import io.quorate.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.recovery.plan.takeover.TakeoverEvidence;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorate.service.backup;
 
-import io.quorate.statemachine.Formats;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.StateCodec;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.StateCodec;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

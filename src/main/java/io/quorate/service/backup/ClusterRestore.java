@@ -1,11 +1,11 @@
 package io.quorate.service.backup;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.MetadataChange;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,12 @@
 package io.quorate.service.backup;
 
+import io.quorate.consensus.statemachine.AuditChange;
+import io.quorate.consensus.statemachine.AuditHistory;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.RestoreRecoveries;
+import io.quorate.consensus.statemachine.TopologyChange;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
@@ -8,13 +15,6 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.model.ReservedStatuses;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.TopologySnapshot;
-import io.quorate.statemachine.AuditChange;
-import io.quorate.statemachine.AuditHistory;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.RestoreRecoveries;
-import io.quorate.statemachine.TopologyChange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

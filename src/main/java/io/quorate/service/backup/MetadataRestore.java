@@ -2,18 +2,18 @@ package io.quorate.service.backup;
 
 import static io.quorate.service.backup.RestorePlan.filterEntries;
 
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.KeyValueChange;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RegistrationChange;
+import io.quorate.consensus.statemachine.Registrations;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
-import io.quorate.statemachine.FleetChange;
-import io.quorate.statemachine.KeyValueChange;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RegistrationChange;
-import io.quorate.statemachine.Registrations;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerMetadata;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

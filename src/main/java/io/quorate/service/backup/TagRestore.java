@@ -2,11 +2,11 @@ package io.quorate.service.backup;
 
 import static io.quorate.service.backup.RestorePlan.filterEntries;
 
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReservedTags;
 import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.quorate.service.declaration;
 
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
@@ -7,8 +9,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.readmodel.SuccessorChain;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

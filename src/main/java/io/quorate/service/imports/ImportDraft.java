@@ -2,10 +2,10 @@ package io.quorate.service.imports;
 
 import io.quorate.api.v2.DocumentCodec;
 import io.quorate.api.v2.ImportReport;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Rejected;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,9 @@
 package io.quorate.service.local;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.OutcomeUnknown;
+import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.statemachine.OperationRegistry.Entry;
+import io.quorate.consensus.statemachine.OperationRegistry.OperationResult;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WallTime;
 import io.quorate.operations.plan.RefusalCode;
@@ -12,8 +14,6 @@ import io.quorate.operations.run.RequestRegistry.New;
 import io.quorate.operations.run.RequestRegistry.Registration;
 import io.quorate.operations.run.RequestRegistry.Request;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.statemachine.OperationRegistry.Entry;
-import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

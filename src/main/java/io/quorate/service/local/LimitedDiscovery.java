@@ -1,6 +1,6 @@
 package io.quorate.service.local;
 
-import io.quorate.log.LogUnavailable;
+import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.service.port.DiscoveryCommands;

@@ -1,6 +1,6 @@
 package io.quorate.service.port;
 
-import io.quorate.log.NodeCluster;
+import io.quorate.consensus.log.NodeCluster;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 

@@ -1,5 +1,6 @@
 package io.quorate.service.port;
 
+import io.quorate.consensus.raft.core.log.Entry;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -9,7 +10,6 @@ import io.quorate.operations.plan.EquivalentCoordinates;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.query.LogQueries;
 import io.quorate.operations.query.ServerQueries;
-import io.quorate.raft.core.log.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

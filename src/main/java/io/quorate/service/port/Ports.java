@@ -1,8 +1,8 @@
 package io.quorate.service.port;
 
-import io.quorate.audit.Audit;
-import io.quorate.log.ClientLog;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.log.ClientLog;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.proxy.DriverRoutes;
 import io.quorate.publishing.HostNames;
 import io.quorate.readmodel.ReadModel;

@@ -20,7 +20,7 @@ public interface RecoveryCommands {
 
     /**
      * Returns commands that run once per request ID; a repeated request gets the first result. They fail with
-     * {@link io.quorate.log.OutcomeUnknown} if that result can no longer be determined.
+     * {@link io.quorate.consensus.log.OutcomeUnknown} if that result can no longer be determined.
      */
     default RecoveryCommands forRequest(RequestRegistry.Request request) {
         return this;

@@ -1,7 +1,9 @@
 package io.quorate.service.users;
 
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.UserChange;
+import io.quorate.consensus.statemachine.UserState;
 import io.quorate.model.Secret;
 import io.quorate.model.users.ApiToken;
 import io.quorate.model.users.Grant;
@@ -13,8 +15,6 @@ import io.quorate.service.Changes;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.TokenUses;
-import io.quorate.statemachine.UserChange;
-import io.quorate.statemachine.UserState;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;

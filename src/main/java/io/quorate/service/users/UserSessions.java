@@ -1,10 +1,10 @@
 package io.quorate.service.users;
 
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.UserChange;
+import io.quorate.consensus.statemachine.UserState;
 import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.UserDirectory;
-import io.quorate.statemachine.UserChange;
-import io.quorate.statemachine.UserState;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.quorate.supervision.health;
 
-import io.quorate.log.NodeCluster;
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.NodeCluster;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.MemberHealth;

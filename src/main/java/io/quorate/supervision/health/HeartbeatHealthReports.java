@@ -1,6 +1,6 @@
 package io.quorate.supervision.health;
 
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.model.nodes.HealthProblem;
 import java.util.List;
 import java.util.Optional;

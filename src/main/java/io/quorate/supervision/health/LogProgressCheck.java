@@ -1,6 +1,6 @@
 package io.quorate.supervision.health;
 
-import io.quorate.log.LogProgress;
+import io.quorate.consensus.log.LogProgress;
 import io.quorate.model.nodes.HealthProblem;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.quorate.supervision.health;
 
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import java.util.ArrayList;

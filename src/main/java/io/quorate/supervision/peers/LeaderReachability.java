@@ -1,6 +1,6 @@
 package io.quorate.supervision.peers;
 
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.util.HashSet;

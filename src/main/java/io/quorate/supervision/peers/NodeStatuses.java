@@ -2,7 +2,7 @@ package io.quorate.supervision.peers;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.model.nodes.ProbePlan;
 import io.quorate.model.nodes.Tally;

@@ -1,6 +1,6 @@
 package io.quorate.supervision.peers;
 
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.Observation;
 import java.io.UncheckedIOException;
 import java.time.Duration;

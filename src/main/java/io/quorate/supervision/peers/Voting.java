@@ -1,8 +1,8 @@
 package io.quorate.supervision.peers;
 
-import io.quorate.audit.Audit;
-import io.quorate.log.Leadership;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.nodes.PeerNode;

@@ -12,11 +12,11 @@ import static io.quorate.alerts.AlertFixtures.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Notification;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

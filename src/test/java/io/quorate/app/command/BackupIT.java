@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
 import io.quorate.app.Main;
-import io.quorate.log.shared.SharedLogs;
+import io.quorate.consensus.log.shared.SharedLogs;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import io.quorate.statemachine.ReplicatedState;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

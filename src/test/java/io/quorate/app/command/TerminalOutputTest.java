@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.app.Main;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.service.backup.Backup;
-import io.quorate.statemachine.ReplicatedState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

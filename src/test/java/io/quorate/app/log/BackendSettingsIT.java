@@ -1,6 +1,6 @@
 package io.quorate.app.log;
 
-import static io.quorate.log.ReplicatedLogContract.waitUntil;
+import static io.quorate.consensus.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.LocalNode;
 import io.quorate.app.OperatorClient;
 import io.quorate.cluster.Certificates;
-import io.quorate.log.shared.SharedLogs;
+import io.quorate.consensus.log.shared.SharedLogs;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

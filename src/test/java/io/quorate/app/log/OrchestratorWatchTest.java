@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
-import io.quorate.log.Leadership;
+import io.quorate.consensus.log.Leadership;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -3,9 +3,9 @@ package io.quorate.app.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.journal.sqlite.BackupTable;
+import io.quorate.consensus.journal.sqlite.BackupTable;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.service.backup.Backup;
-import io.quorate.statemachine.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

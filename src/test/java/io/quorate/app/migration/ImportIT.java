@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.LocalNode;
 import io.quorate.app.Main;
-import io.quorate.log.shared.SharedLogs;
+import io.quorate.consensus.log.shared.SharedLogs;
 import io.quorate.readmodel.FleetEvent;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

@@ -2,14 +2,14 @@ package io.quorate.app.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.statemachine.RecoveryHistory;
-import io.quorate.statemachine.ReplicatedState;
-import io.quorate.statemachine.ServerMetadata;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

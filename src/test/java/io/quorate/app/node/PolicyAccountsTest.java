@@ -5,13 +5,13 @@ import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.Accounts.Account;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.model.Secret;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.ReplicatedPolicies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.ClusterChange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,6 +3,7 @@ package io.quorate.app.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.findings.TestFleet;
 import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
@@ -12,7 +13,6 @@ import io.quorate.model.users.Identity;
 import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.Role;
 import io.quorate.service.users.ApiTokens;
-import io.quorate.statemachine.UserChange;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.quorate.app.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.TopologyHistory;
 import io.quorate.model.TopologySnapshot;
-import io.quorate.statemachine.TopologyHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -10,10 +10,10 @@ import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Downtime;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.TreeSet;
 import org.awaitility.core.ThrowingRunnable;

@@ -4,6 +4,8 @@ import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.http.SampleJobs;
 import io.quorate.http.SampleProxies;
 import io.quorate.model.jobs.Job;
@@ -13,8 +15,6 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
 import io.quorate.readmodel.SampleServers;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.JobChange;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

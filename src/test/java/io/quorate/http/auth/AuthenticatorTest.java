@@ -8,7 +8,7 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import io.quorate.audit.Audit;
+import io.quorate.consensus.audit.Audit;
 import io.quorate.http.Authentication;
 import io.quorate.http.Caller;
 import io.quorate.http.HttpSettings;

@@ -3,12 +3,12 @@ package io.quorate.http.hraftd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
+import io.quorate.consensus.statemachine.KeyValueChange.PutKeyValues;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.service.port.Telemetry;
-import io.quorate.statemachine.KeyValueChange.PutKeyValues;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

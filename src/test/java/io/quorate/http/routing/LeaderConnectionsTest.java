@@ -3,9 +3,9 @@ package io.quorate.http.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.consensus.log.FakeNodeCluster;
+import io.quorate.consensus.log.Leadership;
 import io.quorate.http.TestNode;
-import io.quorate.log.FakeNodeCluster;
-import io.quorate.log.Leadership;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

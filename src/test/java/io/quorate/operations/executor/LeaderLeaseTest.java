@@ -2,7 +2,7 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.Leadership;
+import io.quorate.consensus.log.Leadership;
 import io.quorate.readmodel.FakeLog;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.quorate.proxy.control;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.Topologies;
 import io.quorate.model.proxies.ProxyState;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.quorate.publishing.external;
 
-import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.consensus.log.ReplicatedLogContract.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.kv.Publication;
 import io.quorate.adapters.kv.Stamp;
-import io.quorate.statemachine.KeyValueChange.PutKeyValues;
-import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.KeyValueChange.PutKeyValues;
+import io.quorate.consensus.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.consensus.statemachine.KeyValues;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

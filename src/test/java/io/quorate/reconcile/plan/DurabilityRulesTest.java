@@ -3,6 +3,7 @@ package io.quorate.reconcile.plan;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
@@ -15,7 +16,6 @@ import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicyFixtures;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

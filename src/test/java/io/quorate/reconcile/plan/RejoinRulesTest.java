@@ -2,12 +2,12 @@ package io.quorate.reconcile.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
-import io.quorate.statemachine.RecoveryChange.RecordSteps;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.quorate.recovery.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.RecoveryChange.RecordIntent;
-import io.quorate.statemachine.RecoveryChange.RecordSteps;
-import io.quorate.statemachine.RecoveryChange.RegisterDetection;
-import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.consensus.statemachine.RecoveryChange.RegisterDetection;
+import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -3,6 +3,8 @@ package io.quorate.recovery.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
@@ -12,8 +14,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.recovery.run.control.InterruptedRecoveries;
-import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.RecoveryChange.AbandonRecovery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -5,9 +5,9 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RegistrationChange;
-import io.quorate.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RegistrationChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

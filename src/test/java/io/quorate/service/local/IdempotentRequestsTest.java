@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.concurrent.ThreadTasks;
-import io.quorate.log.OutcomeUnknown;
+import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -15,7 +16,6 @@ import io.quorate.operations.run.RequestRegistry;
 import io.quorate.operations.run.RequestRegistry.Request;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -3,11 +3,11 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimServer;
-import io.quorate.statemachine.MetadataChange;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.quorate.supervision.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.FakeNodeCluster;
-import io.quorate.log.LogProgress;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.FakeNodeCluster;
+import io.quorate.consensus.log.LogProgress;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.PeerNode;

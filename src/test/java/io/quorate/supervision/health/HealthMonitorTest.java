@@ -2,8 +2,8 @@ package io.quorate.supervision.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.log.FakeNodeCluster;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.FakeNodeCluster;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import java.util.HashMap;

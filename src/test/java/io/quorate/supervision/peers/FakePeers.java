@@ -1,7 +1,7 @@
 package io.quorate.supervision.peers;
 
-import io.quorate.log.Leadership;
-import io.quorate.log.peer.PeerChannel;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topologies;

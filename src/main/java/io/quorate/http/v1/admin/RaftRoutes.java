@@ -2,12 +2,12 @@ package io.quorate.http.v1.admin;
 
 import io.quorate.api.Json;
 import io.quorate.api.RaftStatusJson;
+import io.quorate.consensus.log.NodeCluster;
+import io.quorate.consensus.log.NodeClusterStatus;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
-import io.quorate.log.NodeCluster;
-import io.quorate.log.NodeClusterStatus;
-import io.quorate.log.NodeClusterStatus.MemberStatus;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.service.Failures;
 import io.quorate.service.Members;

@@ -2,6 +2,7 @@ package io.quorate.http.v1.topology;
 
 import io.quorate.api.Json;
 import io.quorate.api.v1.RegistrationJson;
+import io.quorate.consensus.statemachine.Registrations.Pool;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -13,7 +14,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Pools;
-import io.quorate.statemachine.Registrations.Pool;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.quorate.http.v2.resources;
 
 import io.quorate.api.v2.AuditDocument;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
-import io.quorate.log.ReplicatedLog;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;

@@ -6,6 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
 import io.quorate.api.v2.DowntimeRequest;
 import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
@@ -14,8 +16,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Downtimes;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
-import io.quorate.statemachine.ClusterRegistry;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -6,6 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.PoolDocument;
 import io.quorate.api.v2.PoolDocument.PoolRequest;
+import io.quorate.consensus.statemachine.Registrations.Pool;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -16,8 +18,6 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Pools;
 import io.quorate.service.Rejected;
-import io.quorate.statemachine.Registrations.Pool;
-import io.quorate.statemachine.ReplicatedState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.adjustment;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -18,7 +19,6 @@ import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

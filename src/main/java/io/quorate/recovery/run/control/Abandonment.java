@@ -1,11 +1,11 @@
 package io.quorate.recovery.run.control;
 
+import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
-import io.quorate.statemachine.RecoveryChange.AbandonRecovery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.quorate.recovery.run.control;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.log.Leadership;
-import io.quorate.log.ReplicatedLog;
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
+import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.RecoveryChange.AbandonRecovery;
-import io.quorate.statemachine.RecoveryChange.CompleteHooks;
-import io.quorate.statemachine.RecoveryChange.RecordSteps;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.quorate.adapters.hooks.HookContext;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.adapters.hooks.RoleSwap;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -12,7 +13,6 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.StepJournal;
-import io.quorate.statemachine.RecoveryChange.CompleteHooks;
 import java.util.List;
 
 /** The hooks that follow a recovery. */

@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.control;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -13,7 +14,6 @@ import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryOutcome.NotAttempted;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,5 +1,11 @@
 package io.quorate.recovery.run.control;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.RegisterDetection;
+import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
+import io.quorate.consensus.statemachine.RecoveryChange.ReplaceRecovery;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
@@ -12,12 +18,6 @@ import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryOutcome.NotAttempted;
 import io.quorate.recovery.run.RecoveryRequest;
 import io.quorate.recovery.run.RecoveryServices;
-import io.quorate.statemachine.Change;
-import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.RecoveryChange.RegisterDetection;
-import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
-import io.quorate.statemachine.RecoveryChange.ReplaceRecovery;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

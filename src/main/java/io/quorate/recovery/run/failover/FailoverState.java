@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.failover;
 
 import io.quorate.analysis.ForcedReconnect;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -13,7 +14,6 @@ import io.quorate.recovery.run.AcknowledgerStore;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.quorate.recovery.run.failover;
 
 import io.quorate.analysis.StallPolicy;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
@@ -11,8 +13,6 @@ import io.quorate.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
 import io.quorate.recovery.run.RecoveryContext;
-import io.quorate.statemachine.MetadataChange;
-import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

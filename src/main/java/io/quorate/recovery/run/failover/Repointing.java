@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.failover;
 
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -30,7 +31,6 @@ import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.ReplicaMoves;
-import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

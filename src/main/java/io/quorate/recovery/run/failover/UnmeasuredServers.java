@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -9,7 +10,6 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.run.RecoveryContext;
-import io.quorate.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

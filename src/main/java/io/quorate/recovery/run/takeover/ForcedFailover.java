@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -26,7 +27,6 @@ import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.RecoveryRequest;
-import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.recovery.run.takeover;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -23,7 +24,6 @@ import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.UndoStore;
-import io.quorate.statemachine.RecoveryChange.RecordIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.analysis.AnalysisChangelog;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.http.TestNode;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
@@ -14,8 +16,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.BlockedRecovery;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
-import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

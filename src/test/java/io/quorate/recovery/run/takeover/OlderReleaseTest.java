@@ -3,13 +3,13 @@ package io.quorate.recovery.run.takeover;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
+import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.recovery.run.RecoveryRequest;
-import io.quorate.statemachine.RecoveryChange.RecordIntent;
-import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,0 +1,45 @@
+package io.quorate.consensus.statemachine;
+
+/**
+ * Versions of the format of log entries and snapshots. Each node advertises the newest format that it supports, and a
+ * format is used only when every member of the Raft cluster supports it.
+ *
+ * <p>A new {@link Change} type needs a new format, declared by {@link Change#format()}. A new format is also needed
+ * when an existing type gains a field or enum constant, or when applying it gives a different result than before.
+ */
+public final class Formats {
+
+    /** The format of the first release. Nodes of that release do not advertise a format. */
+    public static final int V1 = 1;
+
+    public static final int V2 = 2;
+
+    public static final int V3 = 3;
+
+    public static final int V4 = 4;
+
+    public static final int V5 = 5;
+
+    public static final int V6 = 6;
+
+    /** The newest format that this build reads and writes. */
+    public static final int CURRENT = V6;
+
+    private Formats() {}
+
+    /** The data is intact, but was written by a newer build. */
+    public static final class Unsupported extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private Unsupported(int format) {
+            super("the Raft cluster uses log format " + format + " and this build supports up to " + CURRENT
+                    + ": upgrade this node");
+        }
+    }
+
+    static void requireSupported(int format) {
+        if (format > CURRENT) {
+            throw new Unsupported(format);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.consensus.statemachine;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
+import java.util.Optional;
+
+/**
+ * Tells whether a restart has made a former primary writable again. These servers have no fence, because a takeover
+ * demoted them or because they have rejoined. The evidence is the server's {@link LastKnownServer} record, so any leader
+ * reaches the same answer.
+ */
+public final class FormerPrimaries {
+
+    private FormerPrimaries() {}
+
+    /** The server's status, if it is a former primary that Quorate left read-only without a fence. */
+    public static Optional<ServerStatus> statusOf(ReplicatedState state, InstanceKey key) {
+        return state.recoveries()
+                .statuses()
+                .flatMap(statuses -> statuses.of(key))
+                .filter(status -> status.role() != ServerStatus.Role.REPLICA
+                        && (status.state() == ServerStatus.State.LOST || status.state() == ServerStatus.State.REJOINED)
+                        && !status.primary().equals(key));
+    }
+
+    /**
+     * False for a server that was already writable before its restart: an operator has put that server to another use.
+     * Also false for a server that rejoined and has since been detached from its source.
+     */
+    public static boolean hasRestartedWritable(ReplicatedState state, Observation observation) {
+        ServerStatus status = statusOf(state, observation.key()).orElse(null);
+        LastKnownServer recorded = state.fleet().lastKnown().get(observation.key());
+        if (status == null
+                || recorded == null
+                || !observation.isLastCheckValid()
+                || observation
+                        .instance()
+                        .filter(server -> !server.isReadOnly() && server.group().isEmpty())
+                        .filter(server -> status.isUnresolved() || server.isReplica())
+                        .isEmpty()) {
+            return false;
+        }
+        // A record from before the end of the recovery may still show the server as the primary.
+        Optional<RecoveryRecord> laterRecovery = state.recoveries()
+                .recovery(status.recoveryUid())
+                .filter(recovery ->
+                        recovery.ended().map(recorded.seenAt()::isBefore).orElse(true));
+        return laterRecovery
+                .map(recovery -> Restarts.mayHaveStartedAfter(observation, recovery.startedAt()))
+                .orElseGet(() -> recorded.profile().isReadOnly()
+                        && Restarts.mayHaveStartedAfter(observation, recorded.seenAt()));
+    }
+}

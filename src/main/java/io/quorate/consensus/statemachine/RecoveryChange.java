@@ -1,0 +1,410 @@
+package io.quorate.consensus.statemachine;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.model.DetectionRecord;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** Changes to the {@link RecoveryHistory}. */
+public sealed interface RecoveryChange extends Change {
+
+    /**
+     * Registers a detected failure. Refused while the server has an active detection with the same
+     * {@code isActionable}, so that hooks run only once. {@link Outcome.Done} carries the detection ID.
+     *
+     * @param blockPeriod the minimum time before the same failure can be registered again
+     */
+    record RegisterDetection(
+            FailureSummary failure, boolean isActionable, String node, Instant at, Duration blockPeriod)
+            implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Optional<DetectionRecord> active = history.activeDetection(failure.key(), isActionable, at);
+            if (active.isPresent()) {
+                return Transition.refused(
+                        state,
+                        "the failure of " + failure.key() + " is already registered as detection "
+                                + active.get().id());
+            }
+            long id = history.nextId();
+            DetectionRecord detection =
+                    new DetectionRecord(id, failure, isActionable, node, at, at.plus(blockPeriod), Optional.empty());
+            return Transition.done(state.with(history.withDetection(detection)), id);
+        }
+    }
+
+    /**
+     * Starts a recovery. It is refused while another recovery runs on the cluster. Unless forced, it is also refused
+     * during the block period of an unacknowledged recovery that conflicts with it ({@link RecoveryRecord#blocks}). The
+     * refusal names the blocking recovery. A forced recovery also acknowledges the server's finished recoveries.
+     * {@link Outcome.Done} carries the recovery ID.
+     *
+     * @param blockPeriod how long automatic recoveries of the cluster are blocked afterwards
+     */
+    record RegisterRecovery(
+            String uid,
+            RecoveryKind kind,
+            FailureSummary failure,
+            String node,
+            long epoch,
+            long detectionId,
+            boolean isForced,
+            Instant at,
+            Duration blockPeriod)
+            implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Optional<RecoveryRecord> blocker = isForced
+                    ? history.recoveries().stream()
+                            .filter(r ->
+                                    r.isRunning() && r.failure().clusterName().equals(failure.clusterName()))
+                            .findFirst()
+                    : history.blockerOf(kind, failure.key(), failure.clusterName(), at);
+            if (blocker.isPresent()) {
+                return Transition.refused(state, describeBlocker(blocker.get()));
+            }
+            long id = history.nextRecoveryId();
+            RecoveryRecord recovery = new RecoveryRecord(
+                    id,
+                    uid,
+                    kind,
+                    failure,
+                    node,
+                    epoch,
+                    detectionId,
+                    at,
+                    at.plus(blockPeriod),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false);
+            RecoveryHistory acknowledgedHistory = isForced ? acknowledgeEnded(history) : history;
+            return Transition.done(
+                    state.with(acknowledgedHistory
+                            .withDetections(d -> d.id() == detectionId, d -> d.withRecoveryUid(uid))
+                            .withRecovery(recovery)),
+                    id);
+        }
+
+        private RecoveryHistory acknowledgeEnded(RecoveryHistory history) {
+            RecoveryRecord.Acknowledgement acknowledgement =
+                    new RecoveryRecord.Acknowledgement("quorate", "implied by a forced recovery", at);
+            return history.withRecoveries(
+                    r -> !r.isRunning()
+                            && r.acknowledgement().isEmpty()
+                            && r.failure().key().equals(failure.key()),
+                    r -> r.acknowledged(acknowledgement));
+        }
+
+        private String describeBlocker(RecoveryRecord blocker) {
+            return "recovery " + blocker.id() + " of " + blocker.failure().key() + " ("
+                    + blocker.failure().analysis() + ") "
+                    + (blocker.isRunning()
+                            ? "is running"
+                            : "ended and blocks further recoveries until " + blocker.activeUntil()
+                                    + "; acknowledge it to allow a new one");
+        }
+    }
+
+    /**
+     * Records what a recovery is about to change, so that the next leader can resume it. Refused unless the recovery is
+     * running in this epoch, so a deposed leader finds out before it changes any server.
+     */
+    record RecordIntent(
+            String uid,
+            long epoch,
+            @JsonProperty("undertaking") RecoveryRecord.RecoveryIntent intent) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Predicate<RecoveryRecord> isRunningInEpoch =
+                    r -> r.uid().equals(uid) && r.isRunning() && r.epoch() == epoch;
+            if (history.recoveries().stream().noneMatch(isRunningInEpoch)) {
+                return Transition.refused(state, "recovery " + uid + " is not running in epoch " + epoch);
+            }
+            RecoveryRecord recovery = history.recovery(uid).orElseThrow();
+            return Transition.done(state.with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
+                    .withStatuses(statuses -> intent.successor()
+                            .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
+                            .orElse(statuses))));
+        }
+    }
+
+    /**
+     * Atomically publishes the successor in the key-value store. Refused once the recovery has ended, because a later
+     * recovery may have published another server. {@link Outcome.Done} carries the store's revision.
+     *
+     * @param deletes the old primary's keys for which the successor has no value
+     */
+    record PublishSuccessor(String uid, SortedMap<String, String> puts, SortedSet<String> deletes)
+            implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            return history.recoveries().stream()
+                    .filter(r -> r.uid().equals(uid) && r.isRunning())
+                    .findFirst()
+                    .map(running ->
+                            state.with(history.withStatuses(statuses -> statuses.withSuccessorPublished(running))))
+                    .map(new KeyValueChange.WriteKeyValues(List.of(), puts, deletes)::applyTo)
+                    .orElseGet(() -> Transition.refused(
+                            state, "recovery " + uid + " is not running, so its successor was not published"));
+        }
+    }
+
+    /** Appends steps to a recovery's timeline, in order, and assigns their IDs. */
+    record RecordSteps(String recoveryUid, List<Step> steps) implements RecoveryChange {
+
+        /** A step that has no ID yet. */
+        public record Step(Instant at, String message) {}
+
+        public RecordSteps {
+            steps = List.copyOf(steps);
+        }
+
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            for (Step step : steps) {
+                history = history.withStep(recoveryUid, step.at(), step.message());
+            }
+            return Transition.done(state.with(history));
+        }
+    }
+
+    /**
+     * Ends a recovery. Its block period continues, but is shortened if the recovery changed no server. A successful
+     * recovery also ends the detections of the failed server.
+     */
+    record ResolveRecovery(String uid, RecoveryRecord.Result result, Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Optional<RecoveryRecord> recovery = history.recovery(uid);
+            if (recovery.isEmpty() || !recovery.get().isRunning()) {
+                return Transition.refused(state, "recovery " + uid + " is not running");
+            }
+            InstanceKey failedServer = recovery.get().failure().key();
+            return Transition.done(
+                    state.with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
+                            .withStatuses(statuses ->
+                                    statuses.withRecoveryEnded(recovery.get().withResult(result, at)))
+                            .withDetections(
+                                    d -> result.isSuccessful()
+                                            && d.failure().key().equals(failedServer),
+                                    d -> d.withActivePeriodEndedAt(at))),
+                    recovery.get().id());
+        }
+    }
+
+    /**
+     * Ends a recovery whose node died or lost leadership. The recovery is marked as failed and acknowledged, so that it
+     * does not block other recoveries. Its steps show how far it got.
+     */
+    record AbandonRecovery(String uid, String reason, Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Predicate<RecoveryRecord> running = r -> r.uid().equals(uid) && r.isRunning();
+            if (history.recoveries().stream().noneMatch(running)) {
+                return Transition.refused(state, "recovery " + uid + " is not running");
+            }
+            RecoveryRecord.Acknowledgement acknowledgement = new RecoveryRecord.Acknowledgement("quorate", reason, at);
+            return Transition.done(state.with(history.withRecoveries(
+                    running,
+                    r -> r.withResult(RecoveryRecord.Result.failed(List.of(reason)), at)
+                            .acknowledged(acknowledgement)
+                            .withPendingHooks(false))));
+        }
+    }
+
+    /**
+     * Marks a recovery's hooks as pending, so that the next leader runs them if this node dies first. Proposed before
+     * the recovery's result is recorded. Refused unless the recovery is running.
+     */
+    record MarkHooksPending(String uid) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            return updateRecovery(state, uid, r -> r.uid().equals(uid) && r.isRunning(), r -> r.withPendingHooks(true));
+        }
+    }
+
+    /**
+     * Records that a recovery's hooks have run, or will never run. Refused unless the hooks are pending.
+     *
+     * @param failures the hook failures that make the recovery count as failed. By default this list is empty, because
+     *     a failed hook does not fail the recovery
+     */
+    record CompleteHooks(String uid, List<String> failures) implements RecoveryChange {
+
+        public CompleteHooks {
+            // Older nodes do not send this field.
+            failures = failures == null ? List.of() : List.copyOf(failures);
+        }
+
+        /** Completes the hooks without failing the recovery. */
+        public CompleteHooks(String uid) {
+            this(uid, List.of());
+        }
+
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            return updateRecovery(
+                    state,
+                    uid,
+                    r -> r.uid().equals(uid) && r.hasPendingHooks(),
+                    r -> r.withFailure(failures).withPendingHooks(false));
+        }
+    }
+
+    private static Transition updateRecovery(
+            ReplicatedState state, String uid, Predicate<RecoveryRecord> filter, UnaryOperator<RecoveryRecord> change) {
+        RecoveryHistory history = state.recoveries();
+        if (history.recoveries().stream().noneMatch(filter)) {
+            return Transition.refused(
+                    state, "recovery " + uid + " does not exist, or its state does not allow this update");
+        }
+        return Transition.done(state.with(history.withRecoveries(filter, change)));
+    }
+
+    /**
+     * Atomically abandons another node's interrupted recovery and registers its replacement, so that half-changed
+     * servers are never left without a running recovery. Refused if either part is refused.
+     */
+    record ReplaceRecovery(
+            @JsonProperty("broken") AbandonRecovery abandonment,
+            @JsonProperty("next") RegisterRecovery replacement) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            Transition abandoned = abandonment.applyTo(state);
+            if (!abandoned.outcome().isDone()) {
+                return abandoned;
+            }
+            Transition registered = replacement.applyTo(abandoned.state());
+            return registered.outcome().isDone() ? registered : new Transition(state, registered.outcome());
+        }
+    }
+
+    /**
+     * Acknowledges finished recoveries, so that they no longer block new ones. Acknowledging a server or cluster also
+     * ends its detections, so that a persisting failure is detected again. {@link Outcome.Done} carries the number of
+     * acknowledged recoveries.
+     */
+    record Acknowledge(Scope scope, String owner, String comment, Instant at) implements RecoveryChange {
+
+        /**
+         * Selects the recoveries to acknowledge.
+         *
+         * @param text depending on the kind, a recovery ID, a UID, {@code host:port}, or a cluster name or alias; empty
+         *     for {@code ALL}
+         */
+        public record Scope(Kind kind, String text) {
+
+            public enum Kind {
+                ID,
+                UID,
+                INSTANCE,
+                CLUSTER,
+                ALL
+            }
+
+            boolean covers(long id, String uid, FailureSummary failure) {
+                return switch (kind) {
+                    case ID -> Long.toString(id).equals(text);
+                    case UID -> uid.equals(text);
+                    case INSTANCE -> failure.key().toString().equals(text);
+                    case CLUSTER ->
+                        failure.clusterName().equals(text)
+                                || (!text.isEmpty() && failure.clusterAlias().equals(text));
+                    case ALL -> true;
+                };
+            }
+
+            boolean endsDetections() {
+                return kind == Kind.INSTANCE || kind == Kind.CLUSTER;
+            }
+        }
+
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            Predicate<RecoveryRecord> needsAcknowledgement =
+                    r -> r.acknowledgement().isEmpty() && !r.isRunning() && scope.covers(r.id(), r.uid(), r.failure());
+            long count =
+                    history.recoveries().stream().filter(needsAcknowledgement).count();
+            RecoveryHistory updatedHistory = history.withRecoveries(
+                    needsAcknowledgement, r -> r.acknowledged(new RecoveryRecord.Acknowledgement(owner, comment, at)));
+            if (scope.endsDetections()) {
+                updatedHistory = updatedHistory.withDetections(
+                        d -> scope.covers(d.id(), "", d.failure()), d -> d.withActivePeriodEndedAt(at));
+            }
+            return Transition.done(state.with(updatedHistory), count);
+        }
+    }
+
+    /**
+     * Changes the status of a server on behalf of the recovery {@code uid}. Any leader may do so, during or after that
+     * recovery. Refused if a later recovery has set the status, or if the status is {@code REJOINED} or
+     * {@code RELEASED}.
+     *
+     * @param message the text to add to the recovery's timeline; empty to add nothing
+     */
+    record SetServerStatus(String uid, InstanceKey key, ServerStatus.Event event, Instant at, String message)
+            implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryHistory history = state.recoveries();
+            return history.serverStatuses()
+                    .withEvent(uid, history.recovery(uid), key, event, at)
+                    .map(history::with)
+                    .map(updatedHistory -> Transition.done(
+                            state.with(message.isEmpty() ? updatedHistory : updatedHistory.withStep(uid, at, message))))
+                    .orElseGet(() -> Transition.refused(
+                            state, "the status of " + key + " has changed since recovery " + uid + " set it"));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
+        }
+    }
+
+    /**
+     * Stores the server statuses that {@link StatusMigration} derives from the recovery timelines. From then on,
+     * timeline messages no longer affect any status.
+     */
+    record MigrateServerStatuses(Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            return Transition.done(
+                    state.with(state.recoveries().with(state.recoveries().serverStatuses())));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
+        }
+    }
+
+    /** The global switch for automatic recoveries. */
+    record SetRecoveriesDisabled(boolean areDisabled) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            return Transition.done(state.with(state.recoveries().withDisabled(areDisabled)));
+        }
+    }
+}

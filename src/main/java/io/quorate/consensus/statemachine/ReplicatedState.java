@@ -1,0 +1,207 @@
+package io.quorate.consensus.statemachine;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.model.Annotations;
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.InstanceKey;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The whole replicated state, as one immutable value. It results from applying the Raft log, and is stored in
+ * snapshots. States from older
+ * versions may lack {@code registrations} and the components after it, which then default to empty.
+ *
+ * @param fleet the monitored servers
+ * @param metadata downtimes, maintenance locks, promotion rules, tags and name overrides
+ * @param recoveries failure detections and recoveries
+ * @param keyValues the key-value store
+ * @param registrations pools, host attributes, Pseudo-GTID injections and access tokens
+ * @param audits the audit history
+ * @param topologies earlier topologies
+ * @param operations the requested operations by request ID
+ * @param clusters the identities and settings of replication clusters
+ * @param activatedFormat the log format that was last activated; empty while format 1 is in use
+ * @param alerts empty until an alert state is stored, which needs format 4; read {@link #alertState()} instead
+ * @param jobs empty until a job is stored, which needs format 6; read {@link #jobRegistry()} instead
+ */
+public record ReplicatedState(
+        FleetState fleet,
+        @JsonProperty("notes") ServerMetadata metadata,
+        RecoveryHistory recoveries,
+        KeyValues keyValues,
+        Registrations registrations,
+        AuditHistory audits,
+        TopologyHistory topologies,
+        OperationRegistry operations,
+        ClusterRegistry clusters,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AlertState> alerts,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<JobRegistry> jobs) {
+
+    public static final ReplicatedState EMPTY = new ReplicatedState(
+            FleetState.EMPTY,
+            ServerMetadata.EMPTY,
+            RecoveryHistory.EMPTY,
+            KeyValues.EMPTY,
+            Registrations.EMPTY,
+            AuditHistory.EMPTY,
+            TopologyHistory.EMPTY,
+            OperationRegistry.EMPTY,
+            ClusterRegistry.EMPTY,
+            Optional.empty());
+
+    public ReplicatedState {
+        registrations = Objects.requireNonNullElse(registrations, Registrations.EMPTY);
+        audits = Objects.requireNonNullElse(audits, AuditHistory.EMPTY);
+        topologies = Objects.requireNonNullElse(topologies, TopologyHistory.EMPTY);
+        operations = Objects.requireNonNullElse(operations, OperationRegistry.EMPTY);
+        clusters = Objects.requireNonNullElse(clusters, ClusterRegistry.EMPTY);
+        activatedFormat.ifPresent(Formats::requireSupported);
+    }
+
+    /** Creates a state without alerts and jobs. */
+    public ReplicatedState(
+            FleetState fleet,
+            ServerMetadata metadata,
+            RecoveryHistory recoveries,
+            KeyValues keyValues,
+            Registrations registrations,
+            AuditHistory audits,
+            TopologyHistory topologies,
+            OperationRegistry operations,
+            ClusterRegistry clusters,
+            Optional<Integer> activatedFormat) {
+        this(
+                fleet,
+                metadata,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    public AlertState alertState() {
+        return alerts.orElse(AlertState.EMPTY);
+    }
+
+    public JobRegistry jobRegistry() {
+        return jobs.orElse(JobRegistry.EMPTY);
+    }
+
+    /** The log format in use (see {@link Formats}); never decreases. */
+    public int format() {
+        return activatedFormat.orElse(Formats.V1);
+    }
+
+    ReplicatedState withFormat(int format) {
+        return format <= format()
+                ? this
+                : new ReplicatedState(
+                        fleet,
+                        metadata,
+                        recoveries,
+                        keyValues,
+                        registrations,
+                        audits,
+                        topologies,
+                        operations,
+                        clusters,
+                        Optional.of(format),
+                        alerts,
+                        jobs);
+    }
+
+    /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
+    public Function<InstanceKey, Annotations> annotationsIn(String clusterName) {
+        Optional<ClusterDowntime> clusterDowntime =
+                clusters.findByNameOrMember(clusterName).flatMap(ClusterRegistry.Entry::downtime);
+        return key -> metadata.annotationsOf(key, clusterDowntime);
+    }
+
+    ReplicatedState with(FleetState newFleet) {
+        return edited(draft -> draft.fleet = newFleet);
+    }
+
+    ReplicatedState with(ServerMetadata newMetadata) {
+        return edited(draft -> draft.metadata = newMetadata);
+    }
+
+    ReplicatedState with(RecoveryHistory newRecoveries) {
+        return edited(draft -> draft.recoveries = newRecoveries);
+    }
+
+    ReplicatedState with(KeyValues newKeyValues) {
+        return edited(draft -> draft.keyValues = newKeyValues);
+    }
+
+    ReplicatedState with(Registrations newRegistrations) {
+        return edited(draft -> draft.registrations = newRegistrations);
+    }
+
+    ReplicatedState with(AuditHistory newAudits) {
+        return edited(draft -> draft.audits = newAudits);
+    }
+
+    ReplicatedState with(TopologyHistory newTopologies) {
+        return edited(draft -> draft.topologies = newTopologies);
+    }
+
+    ReplicatedState with(OperationRegistry newOperations) {
+        return edited(draft -> draft.operations = newOperations);
+    }
+
+    ReplicatedState with(ClusterRegistry newClusters) {
+        return edited(draft -> draft.clusters = newClusters);
+    }
+
+    ReplicatedState with(AlertState newAlerts) {
+        return edited(draft -> draft.alerts = Optional.of(newAlerts));
+    }
+
+    ReplicatedState with(JobRegistry newJobs) {
+        return edited(draft -> draft.jobs = Optional.of(newJobs));
+    }
+
+    private ReplicatedState edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new ReplicatedState(
+                draft.fleet,
+                draft.metadata,
+                draft.recoveries,
+                draft.keyValues,
+                draft.registrations,
+                draft.audits,
+                draft.topologies,
+                draft.operations,
+                draft.clusters,
+                draft.activatedFormat,
+                draft.alerts,
+                draft.jobs);
+    }
+
+    private final class Draft {
+        FleetState fleet = ReplicatedState.this.fleet;
+        ServerMetadata metadata = ReplicatedState.this.metadata;
+        RecoveryHistory recoveries = ReplicatedState.this.recoveries;
+        KeyValues keyValues = ReplicatedState.this.keyValues;
+        Registrations registrations = ReplicatedState.this.registrations;
+        AuditHistory audits = ReplicatedState.this.audits;
+        TopologyHistory topologies = ReplicatedState.this.topologies;
+        OperationRegistry operations = ReplicatedState.this.operations;
+        ClusterRegistry clusters = ReplicatedState.this.clusters;
+        Optional<Integer> activatedFormat = ReplicatedState.this.activatedFormat;
+        Optional<AlertState> alerts = ReplicatedState.this.alerts;
+        Optional<JobRegistry> jobs = ReplicatedState.this.jobs;
+    }
+}

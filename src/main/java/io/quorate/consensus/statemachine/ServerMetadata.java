@@ -1,0 +1,196 @@
+package io.quorate.consensus.statemachine;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.model.Annotations;
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
+import io.quorate.model.PromotionRule;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.pcollections.TreePMap;
+
+/**
+ * The downtimes, maintenance locks, promotion rules, tags and name overrides of servers and clusters. Expired entries
+ * stay until housekeeping removes them, so readers must check the time.
+ *
+ * @param nextMaintenanceId the ID of the next maintenance
+ * @param hostnameOverrides the host name that replicas use for a server instead of its own name
+ * @param aliasOverrides manual aliases by cluster name
+ * @param permanentRules promotion rules that do not expire. A rule in {@code candidates} overrides them until it
+ *     expires. Absent while empty, so that nodes without log format 5 can read the snapshot
+ */
+public record ServerMetadata(
+        SortedMap<InstanceKey, Downtime> downtimes,
+        SortedMap<InstanceKey, Maintenance> maintenances,
+        SortedMap<InstanceKey, Candidate> candidates,
+        SortedMap<InstanceKey, SortedMap<String, String>> tags,
+        @JsonProperty("unresolved") SortedMap<InstanceKey, String> hostnameOverrides,
+        SortedMap<String, String> aliasOverrides,
+        long nextMaintenanceId,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules) {
+
+    /** A registered promotion rule and when it was last registered. */
+    public record Candidate(PromotionRule rule, Instant registeredAt) {}
+
+    public static final ServerMetadata EMPTY = new ServerMetadata(
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            1,
+            TreePMap.empty());
+
+    public ServerMetadata {
+        downtimes = TrackedMap.of(downtimes);
+        maintenances = TrackedMap.of(maintenances);
+        candidates = TrackedMap.of(candidates);
+        tags = TrackedMap.of(tags);
+        hostnameOverrides = PersistentCollections.map(hostnameOverrides);
+        aliasOverrides = PersistentCollections.map(aliasOverrides);
+        permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
+    }
+
+    static <K, V> SortedMap<K, V> plus(SortedMap<K, V> map, K key, V value) {
+        return map instanceof TrackedMap<K, V> tracked
+                ? tracked.plus(key, value)
+                : PersistentCollections.map(map).plus(key, value);
+    }
+
+    static <K, V> SortedMap<K, V> minus(SortedMap<K, V> map, K key) {
+        return map instanceof TrackedMap<K, V> tracked
+                ? tracked.minus(key)
+                : PersistentCollections.map(map).minus(key);
+    }
+
+    /** The metadata of one server, as annotations for a topology. */
+    Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
+        SortedMap<String, String> serverTags = tags.get(key);
+        Downtime downtime = downtimes.get(key);
+        if (clusterDowntime.isEmpty()
+                && serverTags == null
+                && downtime == null
+                && !maintenances.containsKey(key)
+                && !candidates.containsKey(key)
+                && !permanentRules.containsKey(key)
+                && !hostnameOverrides.containsKey(key)) {
+            return Annotations.NONE;
+        }
+        return new Annotations(
+                Optional.ofNullable(downtime),
+                clusterDowntime,
+                Optional.ofNullable(maintenances.get(key)),
+                Optional.ofNullable(candidates.get(key))
+                        .map(Candidate::rule)
+                        .or(() -> Optional.ofNullable(permanentRules.get(key))),
+                serverTags == null ? TreePMap.empty() : serverTags,
+                hostnameOverrides.getOrDefault(key, ""));
+    }
+
+    /** The servers whose metadata differs from that in the earlier state. */
+    public Set<InstanceKey> changedSince(ServerMetadata before) {
+        Set<InstanceKey> changedServers = new HashSet<>();
+        MapDifference.collectChangedKeys(changedServers, before.downtimes, downtimes);
+        MapDifference.collectChangedKeys(changedServers, before.maintenances, maintenances);
+        MapDifference.collectChangedKeys(changedServers, before.candidates, candidates);
+        MapDifference.collectChangedKeys(changedServers, before.permanentRules, permanentRules);
+        MapDifference.collectChangedKeys(changedServers, before.tags, tags);
+        MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
+        return changedServers;
+    }
+
+    ServerMetadata withDowntimes(SortedMap<InstanceKey, Downtime> newDowntimes) {
+        return edited(draft -> draft.downtimes = newDowntimes);
+    }
+
+    ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> newMaintenances, long nextId) {
+        return new ServerMetadata(
+                downtimes,
+                newMaintenances,
+                candidates,
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextId,
+                permanentRules);
+    }
+
+    ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
+        return edited(draft -> draft.candidates = newCandidates);
+    }
+
+    ServerMetadata withPermanentRules(SortedMap<InstanceKey, PromotionRule> newRules) {
+        return edited(draft -> draft.permanentRules = newRules);
+    }
+
+    ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
+        return edited(draft -> draft.tags = newTags);
+    }
+
+    ServerMetadata withHostnameOverrides(SortedMap<InstanceKey, String> newOverrides) {
+        return edited(draft -> draft.hostnameOverrides = newOverrides);
+    }
+
+    ServerMetadata withAliasOverrides(SortedMap<String, String> newOverrides) {
+        return edited(draft -> draft.aliasOverrides = newOverrides);
+    }
+
+    /** Removes expired downtimes, maintenance locks and promotion rules. */
+    ServerMetadata withoutExpired(Instant now, Instant promotionRuleCutoff) {
+        return new ServerMetadata(
+                filtered(downtimes, d -> d.isActiveAt(now)),
+                filtered(maintenances, m -> m.isActiveAt(now)),
+                filtered(candidates, c -> c.registeredAt().isAfter(promotionRuleCutoff)),
+                tags,
+                hostnameOverrides,
+                aliasOverrides,
+                nextMaintenanceId,
+                permanentRules);
+    }
+
+    private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {
+        TreeMap<K, V> remaining = new TreeMap<>();
+        for (Map.Entry<K, V> entry : map.entrySet()) {
+            if (shouldKeep.test(entry.getValue())) {
+                remaining.put(entry.getKey(), entry.getValue());
+            }
+        }
+        return remaining;
+    }
+
+    private ServerMetadata edited(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new ServerMetadata(
+                draft.downtimes,
+                draft.maintenances,
+                draft.candidates,
+                draft.tags,
+                draft.hostnameOverrides,
+                draft.aliasOverrides,
+                draft.nextMaintenanceId,
+                draft.permanentRules);
+    }
+
+    private final class Draft {
+        SortedMap<InstanceKey, Downtime> downtimes = ServerMetadata.this.downtimes;
+        SortedMap<InstanceKey, Maintenance> maintenances = ServerMetadata.this.maintenances;
+        SortedMap<InstanceKey, Candidate> candidates = ServerMetadata.this.candidates;
+        SortedMap<InstanceKey, SortedMap<String, String>> tags = ServerMetadata.this.tags;
+        SortedMap<InstanceKey, String> hostnameOverrides = ServerMetadata.this.hostnameOverrides;
+        SortedMap<String, String> aliasOverrides = ServerMetadata.this.aliasOverrides;
+        long nextMaintenanceId = ServerMetadata.this.nextMaintenanceId;
+        SortedMap<InstanceKey, PromotionRule> permanentRules = ServerMetadata.this.permanentRules;
+    }
+}

@@ -1,5 +1,0 @@
-/** The journal's tables and rows, common to SQLite and MySQL. */
-@NullMarked
-package io.quorate.journal.store;
-
-import org.jspecify.annotations.NullMarked;

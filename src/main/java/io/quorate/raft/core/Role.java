@@ -1,9 +1,0 @@
-package io.quorate.raft.core;
-
-/** A node's role in its term (§5.1; the pre-candidate is from thesis §9.6). */
-public enum Role {
-    FOLLOWER,
-    PRE_CANDIDATE,
-    CANDIDATE,
-    LEADER
-}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.audit;
-
-import org.jspecify.annotations.NullMarked;

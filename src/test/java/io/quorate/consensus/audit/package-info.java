@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.consensus.audit;
+
+import org.jspecify.annotations.NullMarked;

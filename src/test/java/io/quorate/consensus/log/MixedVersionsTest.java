@@ -1,0 +1,140 @@
+package io.quorate.consensus.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.consensus.raft.actor.AkkaSettings;
+import io.quorate.consensus.raft.actor.RaftNode;
+import io.quorate.consensus.raft.actor.RaftNodeSettings;
+import io.quorate.consensus.raft.actor.RaftNodeSettingsFixtures;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.History;
+import io.quorate.consensus.statemachine.HousekeepingChange;
+import io.quorate.consensus.statemachine.KeyValueChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.RecoveryStep;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each Raft member advertises its data format version and store quota. These limit the changes a node may propose. */
+class MixedVersionsTest {
+
+    private static final Change FORMAT_1_CHANGE = new RecoveryChange.SetRecoveriesDisabled(true);
+
+    private static final Change FORMAT_2_CHANGE =
+            new HousekeepingChange.TrimHistory(History.AUDITS, Instant.EPOCH, Instant.EPOCH);
+
+    @TempDir
+    private Path folder;
+
+    private RaftLog log;
+    private ActorSystem<Void> system;
+
+    @BeforeEach
+    void start() throws IOException {
+        int port = FreePort.allocate();
+        RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port))
+                .withVersion("0.1.0");
+        log = new RaftLog(settings, StoreQuota.configured(1));
+        String file = folder.resolve("log.db").toString();
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
+                .withFallback(AkkaSettings.of(settings))
+                .withFallback(ConfigFactory.load());
+        system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(log.behavior(), RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                config);
+        CompletableFuture<Void> elected = new CompletableFuture<>();
+        log.onLeadership(leadership -> {
+            if (leadership.isLeader()) {
+                elected.complete(null);
+            }
+        });
+        await(log.ready());
+        if (!log.leadership().isLeader()) {
+            await(elected);
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void aMemberThatAdvertisesNoFormatKeepsTheClusterAtFormat1() {
+        assertThat(log.supports(Formats.V2)).isTrue();
+
+        await(log.add("old", "127.0.0.1:" + FreePort.allocate(), Map.of()));
+
+        assertThat(log.supports(Formats.V2)).isFalse();
+        assertThat(await(log.propose(FORMAT_1_CHANGE))).matches(Outcome::isDone);
+        assertThatThrownBy(() -> await(log.propose(FORMAT_2_CHANGE))).hasCauseInstanceOf(LogUnavailable.class);
+        assertThat(log.state().format()).isEqualTo(Formats.V1);
+
+        await(log.remove("old"));
+
+        assertThat(log.supports(Formats.V2)).isTrue();
+    }
+
+    @Test
+    void addingAMemberKeepsTheActiveFormatButAppliesItsSmallerQuota() {
+        await(log.propose(FORMAT_1_CHANGE));
+        await(log.add("new", "127.0.0.1:" + FreePort.allocate(), Map.of(Capabilities.QUOTA_LABEL, "100")));
+        Change keyWrite = new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("k", "v")));
+
+        assertThat(await(log.propose(FORMAT_2_CHANGE))).matches(Outcome::isDone);
+        assertThatThrownBy(() -> await(log.proposeForClient(keyWrite, Optional.empty())))
+                .hasCauseInstanceOf(ChangeRejected.class);
+        assertThat(await(log.propose(keyWrite))).matches(Outcome::isDone);
+    }
+
+    @Test
+    void format2TrimsAHistoryThatExceedsItsByteLimit() {
+        CompletableFuture<ReplicatedState> trimmedState = new CompletableFuture<>();
+        log.onApplied(state -> {
+            if (state.recoveries().nextId() > 20 && state.recoveries().steps().size() <= 16) {
+                trimmedState.complete(state);
+            }
+        });
+
+        for (int i = 1; i <= 20; i++) {
+            await(log.propose(new RecoveryChange.RecordSteps(
+                    "u", List.of(new RecoveryChange.RecordSteps.Step(Instant.ofEpochSecond(i), "x".repeat(500_000))))));
+        }
+
+        assertThat(await(trimmedState).recoveries().steps())
+                .extracting(RecoveryStep::id)
+                .startsWith(5L)
+                .endsWith(20L);
+    }
+}

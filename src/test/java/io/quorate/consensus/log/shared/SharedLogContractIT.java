@@ -1,0 +1,35 @@
+package io.quorate.consensus.log.shared;
+
+import io.quorate.consensus.log.NodeCluster;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.log.ReplicatedLogContract;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+
+/** Runs the {@link ReplicatedLogContract} tests on a follower, so that they also cover forwarding to the leader. */
+class SharedLogContractIT extends ReplicatedLogContract {
+
+    private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
+    private final SharedLogs logs = new SharedLogs(server::execute);
+
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
+    private SharedLog follower;
+
+    @Override
+    protected ReplicatedLog start() {
+        logs.start(server.port());
+        follower = logs.start(server.port());
+        return follower;
+    }
+
+    @Override
+    protected void stop() {
+        logs.close();
+    }
+
+    @Override
+    protected NodeCluster nodeCluster() {
+        return follower.nodeCluster();
+    }
+}
