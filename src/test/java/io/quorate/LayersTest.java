@@ -11,8 +11,8 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import io.quorate.operations.executor.ForcedReadOnly;
-import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.control.act.operations.executor.ForcedReadOnly;
+import io.quorate.control.act.operations.executor.PlanExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,49 +46,49 @@ class LayersTest {
             adapters.hooks: config
             adapters.mysql: adapters.connector
             consensus.journal: adapters.connector
-            analysis:
-            operations.plan:
-            recovery.plan: analysis operations.plan
+            control.diagnose.analysis:
+            control.act.operations.plan:
+            control.act.recovery.plan: control.diagnose.analysis control.act.operations.plan
             consensus.raft.core:
             consensus.statemachine:
-            policy: analysis operations.plan recovery.plan consensus.statemachine
+            control.diagnose.policy: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine
             consensus.log: consensus.statemachine consensus.raft.core consensus.raft.actor consensus.journal
             consensus.raft.actor: consensus.raft.core consensus.journal
-            probing: adapters.mysql
+            control.observe.probing: adapters.mysql
             consensus.audit: consensus.statemachine consensus.log
-            operations: operations.plan adapters.mysql consensus.statemachine consensus.log consensus.audit
-            recovery.run: analysis operations.plan recovery.plan policy consensus.statemachine adapters.hooks adapters.kv adapters.mysql operations consensus.log consensus.audit
-            readmodel: analysis consensus.statemachine consensus.log
-            reconcile.plan: analysis operations.plan recovery.plan policy consensus.statemachine
-            reconcile: reconcile.plan analysis operations.plan recovery.plan policy consensus.statemachine adapters.mysql operations recovery.run \
-            readmodel consensus.log consensus.audit
-            supervision: config analysis operations.plan recovery.plan policy consensus.statemachine adapters.mysql adapters.hooks probing recovery.run \
-            operations readmodel consensus.audit consensus.log reconcile reconcile.plan
-            proxy: config adapters.connector consensus.statemachine
-            proxy.control: proxy publishing readmodel consensus.log consensus.statemachine recovery.run policy consensus.audit adapters.mysql operations
-            jobs.plan: analysis operations.plan recovery.plan reconcile.plan policy consensus.statemachine
-            jobs: jobs.plan analysis operations.plan recovery.plan reconcile.plan policy consensus.statemachine adapters.hooks adapters.mysql operations \
-            recovery.run readmodel consensus.log consensus.audit proxy
-            discovery: consensus.statemachine consensus.log readmodel supervision
-            publishing: consensus.statemachine readmodel
-            publishing.external: publishing config adapters.hooks adapters.kv consensus.log readmodel recovery.run consensus.statemachine
-            api: jobs.plan analysis operations.plan recovery.plan policy consensus.statemachine readmodel consensus.log
-            service: config analysis operations.plan recovery.plan policy consensus.statemachine operations api readmodel consensus.log consensus.audit publishing \
-            jobs.plan proxy
-            service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
-            readmodel consensus.log consensus.statemachine publishing jobs proxy
-            readiness: jobs.plan consensus.audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
+            control.act.operations: control.act.operations.plan adapters.mysql consensus.statemachine consensus.log consensus.audit
+            control.act.recovery.run: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.kv adapters.mysql control.act.operations consensus.log consensus.audit
+            control.observe.readmodel: control.diagnose.analysis consensus.statemachine consensus.log
+            control.act.reconcile.plan: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine
+            control.act.reconcile: control.act.reconcile.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql control.act.operations control.act.recovery.run \
+            control.observe.readmodel consensus.log consensus.audit
+            control.diagnose.supervision: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql adapters.hooks control.observe.probing control.act.recovery.run \
+            control.act.operations control.observe.readmodel consensus.audit consensus.log control.act.reconcile control.act.reconcile.plan
+            control.route.proxy: config adapters.connector consensus.statemachine
+            control.route.proxy.control: control.route.proxy control.route.publishing control.observe.readmodel consensus.log consensus.statemachine control.act.recovery.run control.diagnose.policy consensus.audit adapters.mysql control.act.operations
+            control.act.jobs.plan: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.act.reconcile.plan control.diagnose.policy consensus.statemachine
+            control.act.jobs: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.act.reconcile.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.mysql control.act.operations \
+            control.act.recovery.run control.observe.readmodel consensus.log consensus.audit control.route.proxy
+            control.observe.discovery: consensus.statemachine consensus.log control.observe.readmodel control.diagnose.supervision
+            control.route.publishing: consensus.statemachine control.observe.readmodel
+            control.route.publishing.external: control.route.publishing config adapters.hooks adapters.kv consensus.log control.observe.readmodel control.act.recovery.run consensus.statemachine
+            api: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.observe.readmodel consensus.log
+            service: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.act.operations api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+            control.act.jobs.plan control.route.proxy
+            service.local: service config control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.act.recovery.run control.diagnose.supervision \
+            control.observe.readmodel consensus.log consensus.statemachine control.route.publishing control.act.jobs control.route.proxy
+            readiness: control.act.jobs.plan consensus.audit service config api control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.diagnose.policy control.diagnose.supervision control.observe.readmodel \
             consensus.log consensus.statemachine
-            findings: jobs.plan proxy service analysis operations.plan recovery.plan consensus.statemachine readmodel consensus.log
-            timeline: service api consensus.statemachine readmodel
-            http: config timeline service policy analysis consensus.statemachine operations.plan operations api readmodel consensus.log consensus.audit publishing \
-            jobs.plan proxy
-            metrics: proxy service analysis recovery.plan consensus.statemachine api readmodel consensus.log
-            jmx: metrics service analysis recovery.plan consensus.statemachine api readmodel consensus.log
+            findings: control.act.jobs.plan control.route.proxy service control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine control.observe.readmodel consensus.log
+            timeline: service api consensus.statemachine control.observe.readmodel
+            http: config timeline service control.diagnose.policy control.diagnose.analysis consensus.statemachine control.act.operations.plan control.act.operations api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+            control.act.jobs.plan control.route.proxy
+            metrics: control.route.proxy service control.diagnose.analysis control.act.recovery.plan consensus.statemachine api control.observe.readmodel consensus.log
+            jmx: metrics service control.diagnose.analysis control.act.recovery.plan consensus.statemachine api control.observe.readmodel consensus.log
             alerts.plan: consensus.statemachine
             alerts: alerts.plan service consensus.statemachine consensus.log
             setup: config service
-            prepare: adapters.mysql operations.plan
+            prepare: adapters.mysql control.act.operations.plan
             sandbox: setup
             cli: client
             jdbc: client
@@ -99,15 +99,15 @@ class LayersTest {
     private static final List<String> PURE_LAYERS = List.of(
             "model",
             "base.regex",
-            "analysis",
-            "operations.plan",
-            "recovery.plan",
-            "reconcile.plan",
+            "control.diagnose.analysis",
+            "control.act.operations.plan",
+            "control.act.recovery.plan",
+            "control.act.reconcile.plan",
             "alerts.plan",
-            "jobs.plan",
+            "control.act.jobs.plan",
             "consensus.raft.core",
             "consensus.statemachine",
-            "policy");
+            "control.diagnose.policy");
 
     private static JavaClasses classes;
 
@@ -244,7 +244,7 @@ class LayersTest {
                 "CompletableFuture.get",
                 "ThreadTasks.<init>");
         Pattern controlPlanePackages = Pattern.compile(
-                "io\\.quorate\\.(supervision(\\.isolation)?|(recovery\\.run|reconcile|operations|jobs)(\\..+)?)");
+                "io\\.quorate\\.(control\\.diagnose\\.supervision(\\.isolation)?|(control\\.act\\.recovery\\.run|control\\.act\\.reconcile|control\\.act\\.operations|control\\.act\\.jobs)(\\..+)?)");
         assertThat(classes.stream()
                         .filter(type -> controlPlanePackages
                                 .matcher(type.getPackageName())
@@ -286,7 +286,8 @@ class LayersTest {
             });
             if (changesServers
                     && !origin.getName()
-                            .matches("io\\.quorate\\.(adapters\\.mysql|operations\\.executor|app\\.warmup)\\..*")) {
+                            .matches(
+                                    "io\\.quorate\\.(adapters\\.mysql|control\\.act\\.operations\\.executor|app\\.warmup)\\..*")) {
                 senders.add(origin.getName().replaceAll(".*\\.|\\$.*", ""));
             }
         }

@@ -1,12 +1,12 @@
 package io.quorate.findings;
 
 import io.quorate.base.text.ShellWord;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Collectors;

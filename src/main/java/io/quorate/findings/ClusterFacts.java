@@ -1,8 +1,11 @@
 package io.quorate.findings;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -15,9 +18,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.LeftBehindServers;
-import io.quorate.recovery.plan.readiness.ReadinessForecast;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.findings;
 
 import io.quorate.base.text.Plurals;
+import io.quorate.control.observe.readmodel.AliasConflict;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.readmodel.AliasConflict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.quorate.findings;
 
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

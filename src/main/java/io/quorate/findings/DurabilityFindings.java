@@ -1,7 +1,7 @@
 package io.quorate.findings;
 
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.base.text.Plurals;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.DurabilityPolicy;

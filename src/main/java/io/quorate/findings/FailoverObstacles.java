@@ -1,14 +1,14 @@
 package io.quorate.findings;
 
+import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.Gate;
+import io.quorate.control.act.recovery.plan.readiness.Defect;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.recovery.plan.gate.Check;
-import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.recovery.plan.readiness.Defect;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
-import io.quorate.recovery.plan.readiness.ReadinessForecast;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.quorate.findings;
 
 import io.quorate.base.text.Plurals;
+import io.quorate.control.act.recovery.plan.readiness.MissingGrants;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
@@ -10,7 +11,6 @@ import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.recovery.plan.readiness.MissingGrants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.findings;
 
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -7,7 +8,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.readmodel.LeftBehindServers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

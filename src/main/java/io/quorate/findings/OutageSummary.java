@@ -1,5 +1,8 @@
 package io.quorate.findings;
 
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
@@ -8,9 +11,6 @@ import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.findings.FindingsReport.ClusterFindings;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.LeftBehindServers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

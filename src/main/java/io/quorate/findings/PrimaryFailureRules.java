@@ -1,8 +1,13 @@
 package io.quorate.findings;
 
-import io.quorate.analysis.Diagnosis;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.Gate;
+import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -13,11 +18,6 @@ import io.quorate.model.findings.FindingAction.Failover;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.readmodel.LeftBehindServers;
-import io.quorate.recovery.plan.gate.Check;
-import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.recovery.plan.gate.RecoveryGate;
-import io.quorate.recovery.plan.readiness.ReadinessForecast;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;

@@ -1,10 +1,10 @@
 package io.quorate.findings;
 
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Member;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.readmodel.LeftBehindServers;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,9 +1,10 @@
 package io.quorate.findings;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
-import io.quorate.analysis.StructureWarning;
 import io.quorate.base.text.Plurals;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.StructureWarning;
+import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -20,7 +21,6 @@ import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.readmodel.ErrantServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package io.quorate.findings;
 
-import io.quorate.analysis.DiagnosisCode;
-import io.quorate.analysis.WriteTarget;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.WriteTarget;
 import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.LockWait;

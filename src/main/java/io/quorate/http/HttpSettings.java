@@ -1,10 +1,10 @@
 package io.quorate.http;
 
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
-import io.quorate.policy.ConfiguredPolicy;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Services;
 import java.nio.file.Path;
 import java.time.Duration;

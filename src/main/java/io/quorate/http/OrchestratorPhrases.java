@@ -1,7 +1,7 @@
 package io.quorate.http;
 
-import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.Cause;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

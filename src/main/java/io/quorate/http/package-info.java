@@ -5,7 +5,7 @@
  *
  * <p>This package contains no domain rules and connects to no database or MySQL server. It calls the interfaces
  * {@link io.quorate.service.port.DiscoveryCommands}, {@link io.quorate.service.port.RecoveryCommands} and
- * {@link io.quorate.publishing.HostNames} instead.
+ * {@link io.quorate.control.route.publishing.HostNames} instead.
  *
  * <p>Start with {@link io.quorate.http.server.ApiRoutes} and {@link io.quorate.http.routing.EndpointTable}.
  */

@@ -1,11 +1,11 @@
 package io.quorate.jmx;
 
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.metrics.ClusterMetrics;
 import io.quorate.metrics.NewEventFilter;
 import io.quorate.model.Thresholds;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.ReadModel;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.quorate.jmx;
 
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.metrics.ClusterMetrics;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
-import io.quorate.readmodel.ReadModel;
 import io.quorate.service.port.FindingQueries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

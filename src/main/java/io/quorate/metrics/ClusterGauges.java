@@ -1,15 +1,15 @@
 package io.quorate.metrics;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.ErrantServers;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WallTime;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.ErrantServers;
-import io.quorate.readmodel.FleetView;
-import io.quorate.recovery.plan.readiness.Readiness;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.quorate.metrics;
 
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.LeftBehindServers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

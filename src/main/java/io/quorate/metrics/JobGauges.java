@@ -2,9 +2,9 @@ package io.quorate.metrics;
 
 import io.quorate.api.v2.DrillReportDocument;
 import io.quorate.api.v2.JobDocument;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.WallTime;
 import io.quorate.model.jobs.Job;
-import io.quorate.readmodel.FleetView;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,7 +1,7 @@
 package io.quorate.metrics;
 
-import io.quorate.readmodel.FleetEvent;
-import io.quorate.readmodel.ReadModel;
+import io.quorate.control.observe.readmodel.FleetEvent;
+import io.quorate.control.observe.readmodel.ReadModel;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

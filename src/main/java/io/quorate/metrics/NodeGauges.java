@@ -5,11 +5,11 @@ import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.consensus.log.StoreQuota;
 import io.quorate.consensus.log.StoreUsage;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.observe.readmodel.NodeFacts;
+import io.quorate.control.observe.readmodel.PublishingStatus;
 import io.quorate.model.WallTime;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.ServiceHealth;
-import io.quorate.readmodel.NodeFacts;
-import io.quorate.readmodel.PublishingStatus;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 

@@ -1,8 +1,8 @@
 package io.quorate.metrics;
 
+import io.quorate.control.observe.readmodel.FleetEvent;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.FleetEvent;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.Telemetry;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.quorate.metrics;
 
-import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.FleetView;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorate.metrics;
 
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
-import io.quorate.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.time.Instant;

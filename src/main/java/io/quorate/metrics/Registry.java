@@ -3,7 +3,7 @@ package io.quorate.metrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
-import io.quorate.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.service.port.Ports;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

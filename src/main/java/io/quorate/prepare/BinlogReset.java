@@ -1,15 +1,15 @@
 package io.quorate.prepare;
 
+import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.control.act.operations.plan.OperationPolicy;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.erase.Erasure;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts;
+import io.quorate.control.act.operations.plan.erase.ErasureGate;
+import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.operations.plan.BinlogStep;
-import io.quorate.operations.plan.OperationPolicy;
-import io.quorate.operations.plan.PlanContext;
-import io.quorate.operations.plan.PlanningResult.Refusal;
-import io.quorate.operations.plan.erase.Erasure;
-import io.quorate.operations.plan.erase.ErasureFacts;
-import io.quorate.operations.plan.erase.ErasureGate;
-import io.quorate.operations.plan.gtid.ForgetErrant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorate.prepare;
 
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.prepare.Server.Channel;
 import io.quorate.prepare.Server.Definition.Kind;
 import java.util.Optional;

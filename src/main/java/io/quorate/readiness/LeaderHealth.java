@@ -1,9 +1,9 @@
 package io.quorate.readiness;
 
+import io.quorate.control.act.recovery.plan.readiness.Defect;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.ServiceHealth;
-import io.quorate.recovery.plan.readiness.Defect;
-import io.quorate.recovery.plan.readiness.Readiness;
 import java.util.Optional;
 
 /** Marks clusters as not ready while the leader has a health problem that prevents failovers. */

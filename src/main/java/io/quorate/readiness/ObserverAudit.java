@@ -1,16 +1,16 @@
 package io.quorate.readiness;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
-import io.quorate.analysis.EmergencyAction;
 import io.quorate.consensus.audit.Audit;
+import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.Gate;
+import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.EmergencyAction;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.ReadModel;
-import io.quorate.recovery.plan.gate.Check;
-import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.recovery.plan.gate.RecoveryGate;
-import io.quorate.recovery.plan.readiness.ReadinessForecast;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package io.quorate.readiness;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.readiness;
 
 import akka.actor.typed.ActorSystem;
 import io.quorate.base.concurrent.PeriodicTask;
-import io.quorate.readmodel.ReadModel;
+import io.quorate.control.observe.readmodel.ReadModel;
 import java.time.Duration;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.quorate.readiness;
 
-import io.quorate.recovery.plan.readiness.UnmatchedFilterEntry;
+import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

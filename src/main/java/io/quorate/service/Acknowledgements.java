@@ -3,9 +3,9 @@ package io.quorate.service;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge.Scope;
+import io.quorate.control.observe.readmodel.ClusterRecoveries;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ClusterRecoveries;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -7,9 +7,9 @@ import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
 import io.quorate.consensus.statemachine.Registrations.HostAttribute;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerMetadata;
+import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
-import io.quorate.operations.plan.Cause;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 

@@ -2,9 +2,9 @@ package io.quorate.service;
 
 import io.quorate.api.v2.Problem;
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.operations.plan.Cause;
-import io.quorate.operations.plan.Checked;
-import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.Cause;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.quorate.service;
 
+import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Principal;
-import io.quorate.operations.run.RequestRegistry;
 import java.util.Optional;
 
 /** The caller and options of a change request. HTTP and JMX each supply an implementation. */

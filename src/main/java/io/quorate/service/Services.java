@@ -1,13 +1,13 @@
 package io.quorate.service;
 
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.operations.run.RequestRegistry;
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Permissions;
-import io.quorate.operations.plan.Operation;
-import io.quorate.operations.run.OperationReport;
-import io.quorate.operations.run.OperationRequest;
-import io.quorate.operations.run.RequestRegistry;
-import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.quorate.timeline;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.control.observe.readmodel.SuccessorChain;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.LeftBehindServers;
-import io.quorate.readmodel.SuccessorChain;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

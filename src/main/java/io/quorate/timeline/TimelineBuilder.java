@@ -2,14 +2,14 @@ package io.quorate.timeline;
 
 import io.quorate.consensus.statemachine.AuditHistory;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.TimelineEntry;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.NameLookup;
 import io.quorate.timeline.Timeline.Item;
 import java.time.Duration;
 import java.util.ArrayList;

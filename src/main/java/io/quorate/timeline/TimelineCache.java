@@ -1,7 +1,7 @@
 package io.quorate.timeline;
 
 import io.quorate.consensus.statemachine.AuditHistory;
-import io.quorate.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.FleetView;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -6,12 +6,12 @@ import static io.quorate.alerts.AlertFixtures.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.log.peer.NoPeers;
+import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.AlertSettings;
 import io.quorate.model.alerts.Receiver;
 import io.quorate.model.alerts.ReceiverTestResult;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.readmodel.FakeLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,13 +1,13 @@
 package io.quorate.api;
 
-import static io.quorate.readmodel.SampleServers.NOW;
-import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.NOW;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Thresholds;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;

@@ -2,8 +2,8 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

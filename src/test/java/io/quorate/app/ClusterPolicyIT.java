@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.ClientSettings;
 import io.quorate.client.QuorateClient;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ServerDistribution;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.ClientMain;
+import io.quorate.control.route.proxy.proxysql.ProxySqlStandIn;
 import io.quorate.model.proxies.ProxyStatus;
-import io.quorate.proxy.proxysql.ProxySqlStandIn;
 import io.quorate.sandbox.SandboxHaProxy;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

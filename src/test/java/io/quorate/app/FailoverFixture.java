@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.WriteProbeFixtures;
-import io.quorate.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -13,7 +14,6 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

@@ -7,7 +7,7 @@ import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
-import io.quorate.operations.executor.ForcedReadOnly;
+import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.sandbox.LosslessSemiSync;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

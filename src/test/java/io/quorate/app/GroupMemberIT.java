@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.LeftBehindServers;
 import io.quorate.sandbox.ChannelSpec;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.Sandbox;

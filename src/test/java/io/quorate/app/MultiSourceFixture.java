@@ -3,13 +3,13 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

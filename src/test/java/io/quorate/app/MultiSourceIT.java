@@ -9,11 +9,11 @@ import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.app.MultiSourceFixture.Channel;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.util.List;

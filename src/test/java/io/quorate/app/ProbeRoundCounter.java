@@ -1,8 +1,8 @@
 package io.quorate.app;
 
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

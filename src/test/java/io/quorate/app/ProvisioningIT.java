@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.ClientMain;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

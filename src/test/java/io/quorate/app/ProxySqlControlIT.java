@@ -3,8 +3,8 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.route.proxy.proxysql.ProxySqlStandIn;
 import io.quorate.model.InstanceKey;
-import io.quorate.proxy.proxysql.ProxySqlStandIn;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.sql.SQLException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.observe.readmodel.LiveReadModel;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.LiveReadModel;
 import java.lang.reflect.Field;
 
 /** Stores a tag as a crashed leader would have left it. No request can do that, and a node does not expose its log. */

@@ -5,7 +5,7 @@ import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.RecoveryKind;

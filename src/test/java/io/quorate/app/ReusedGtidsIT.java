@@ -3,8 +3,8 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.QuarantinedServer;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;

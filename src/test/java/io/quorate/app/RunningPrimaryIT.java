@@ -3,7 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.LosslessSemiSync;

@@ -1,13 +1,15 @@
 package io.quorate.bench;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
-import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+import static io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.analysis.AnalysisSettings;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.StoreQuota;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessFixtures;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.control.observe.readmodel.LiveReadModel;
 import io.quorate.findings.FindingSettings;
 import io.quorate.findings.LiveFindings;
 import io.quorate.http.HttpSettingsFixtures;
@@ -22,8 +24,6 @@ import io.quorate.model.Topology;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.readiness.ConfiguredFilters;
 import io.quorate.readiness.LiveReadiness;
-import io.quorate.readmodel.LiveReadModel;
-import io.quorate.recovery.plan.readiness.ReadinessFixtures;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.service.port.OperationCommands;

@@ -2,9 +2,9 @@ package io.quorate.bench;
 
 import io.quorate.app.LocalNode;
 import io.quorate.app.WriteLoad;
+import io.quorate.control.observe.readmodel.FleetEvent;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Member;
-import io.quorate.readmodel.FleetEvent;
-import io.quorate.readmodel.ReadModel;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

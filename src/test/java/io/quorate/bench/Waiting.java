@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Member;
-import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;

@@ -3,13 +3,13 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.MySqlSettings;
-import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.Confirmation;
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.app.settings.SupervisionSettingsMapper;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.control.diagnose.analysis.Confirmation;
+import io.quorate.control.diagnose.supervision.DiscoverySettings;
 import io.quorate.model.InstanceKey;
-import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.supervision.DiscoverySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;

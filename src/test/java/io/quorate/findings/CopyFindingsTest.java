@@ -4,10 +4,10 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.operations.plan.provision.CopyOptions;
-import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.operations.plan.provision.PendingCopy.Phase;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

@@ -2,11 +2,11 @@ package io.quorate.findings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.Topologies;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.readmodel.PastRecoveries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.consensus.statemachine.AuditChange.Entry;
 import io.quorate.consensus.statemachine.AuditChange.RecordAudits;
-import io.quorate.readmodel.SampleServers;
+import io.quorate.control.observe.readmodel.SampleServers;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;

@@ -3,7 +3,7 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
-import io.quorate.operations.run.OperationRequest;
+import io.quorate.control.act.operations.run.OperationRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.quorate.http;
 
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.primary;
+import static io.quorate.control.observe.readmodel.SampleServers.replica;
+import static io.quorate.control.observe.readmodel.SampleServers.successfulProbe;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.http.SampleUsers.basic;
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.successfulProbe;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
@@ -15,10 +15,10 @@ import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.observe.readmodel.PastRecoveries;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.PromotionRule;
-import io.quorate.readmodel.PastRecoveries;
-import io.quorate.readmodel.SampleServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.quorate.http;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
 import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.control.act.operations.plan.provision.Rebuild;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.provision.Rebuild;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;

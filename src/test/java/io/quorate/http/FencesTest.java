@@ -3,7 +3,7 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
-import io.quorate.readmodel.PastRecoveries;
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

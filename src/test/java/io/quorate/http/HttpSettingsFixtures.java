@@ -1,8 +1,8 @@
 package io.quorate.http;
 
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
-import io.quorate.policy.ConfiguredPolicy;
 import java.util.Optional;
 
 /** Test shorthands for {@link HttpSettings}. */

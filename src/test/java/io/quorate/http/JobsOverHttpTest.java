@@ -1,6 +1,6 @@
 package io.quorate.http;
 
-import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;

@@ -1,9 +1,9 @@
 package io.quorate.http;
 
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static io.quorate.http.SampleUsers.basic;
 import static io.quorate.http.SampleUsers.bearer;
 import static io.quorate.http.SampleUsers.createToken;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,13 +15,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.consensus.statemachine.KeyValueChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.StateCodec;
+import io.quorate.control.observe.readmodel.PastRecoveries;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.auth.SignIn;
 import io.quorate.http.auth.UserAuthenticator;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.users.NamedUser;
-import io.quorate.readmodel.PastRecoveries;
-import io.quorate.readmodel.SampleServers;
 import io.quorate.service.backup.Backup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

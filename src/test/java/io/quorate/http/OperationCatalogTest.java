@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Operation;
-import io.quorate.operations.run.OperationReport;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class OperationCatalogTest {
     void everyOperationHasExactlyOneCatalogEntry() {
         List<String> operationClassNames = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("io.quorate.operations", "io.quorate.recovery")
+                        .importPackages("io.quorate.control.act.operations", "io.quorate.control.act.recovery")
                         .stream()
                         .filter(type ->
                                 type.isAssignableTo(Operation.class) && !type.isInterface() && type.isTopLevelClass())

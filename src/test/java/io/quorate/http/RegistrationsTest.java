@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.consensus.statemachine.RegistrationChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.auth.AuthenticatorTest;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;

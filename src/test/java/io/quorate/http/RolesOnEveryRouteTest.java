@@ -1,8 +1,8 @@
 package io.quorate.http;
 
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static io.quorate.http.SampleUsers.basic;
 import static io.quorate.http.SampleUsers.bearer;
-import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +16,7 @@ import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.routing.RouteAccess;
 import io.quorate.http.server.ApiRoutes;
@@ -23,7 +24,6 @@ import io.quorate.http.server.SharedResources;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.NamedUser;
-import io.quorate.readmodel.PastRecoveries;
 import io.quorate.service.Authorizer;
 import io.quorate.service.Failures;
 import io.quorate.service.Requester;

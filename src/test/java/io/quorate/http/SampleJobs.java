@@ -1,7 +1,7 @@
 package io.quorate.http;
 
-import io.quorate.jobs.plan.RequestCheck;
-import io.quorate.jobs.plan.TakeoverJobPlanner;
+import io.quorate.control.act.jobs.plan.RequestCheck;
+import io.quorate.control.act.jobs.plan.TakeoverJobPlanner;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;

@@ -1,7 +1,7 @@
 package io.quorate.http;
 
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static io.quorate.http.TestNode.NOW;
-import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -11,12 +11,12 @@ import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.SampleServers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.readmodel.ProbeSample;
-import io.quorate.readmodel.SampleServers;
+import io.quorate.control.observe.readmodel.ProbeSample;
+import io.quorate.control.observe.readmodel.SampleServers;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;

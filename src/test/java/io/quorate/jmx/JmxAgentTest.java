@@ -1,6 +1,6 @@
 package io.quorate.jmx;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.CertificateFiles;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.HttpSettingsFixtures;
@@ -16,7 +17,6 @@ import io.quorate.http.TestNode;
 import io.quorate.http.server.Certificates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.readmodel.SampleServers;
 import io.quorate.service.Services;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import akka.http.javadsl.model.HttpRequest;
 import io.quorate.consensus.log.FakeNodeCluster;
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
@@ -14,7 +15,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.Secret;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.NamedUser;
-import io.quorate.readmodel.PastRecoveries;
 import io.quorate.service.Services;
 import io.quorate.service.users.ApiTokens;
 import java.io.IOException;

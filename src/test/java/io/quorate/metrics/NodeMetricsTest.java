@@ -1,6 +1,6 @@
 package io.quorate.metrics;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.PlainHttp;
@@ -8,6 +8,9 @@ import io.quorate.consensus.log.StoreQuota;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.observe.readmodel.PastRecoveries;
+import io.quorate.control.observe.readmodel.ProbeSample;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.SampleJobs;
 import io.quorate.http.SampleProxies;
@@ -20,9 +23,6 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
-import io.quorate.readmodel.PastRecoveries;
-import io.quorate.readmodel.ProbeSample;
-import io.quorate.readmodel.SampleServers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

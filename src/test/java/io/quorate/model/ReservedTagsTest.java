@@ -29,7 +29,7 @@ class ReservedTagsTest {
             Pattern.compile("new (?:MetadataChange\\.)?PutTag\\(\\s*[^,]+,\\s*([^,]+),");
 
     /** Writes the tags of its callers, which pass constants. */
-    private static final String COPY_PACKAGE = "io/quorate/operations/run/";
+    private static final String COPY_PACKAGE = "io/quorate/control/act/operations/run/";
 
     private static List<Path> sources() throws IOException {
         try (Stream<Path> files = Files.walk(SOURCES)) {

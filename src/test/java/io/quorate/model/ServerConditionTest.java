@@ -1,15 +1,15 @@
 package io.quorate.model;
 
-import static io.quorate.readmodel.SampleServers.NOW;
-import static io.quorate.readmodel.SampleServers.brokenReplica;
-import static io.quorate.readmodel.SampleServers.failedProbe;
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.successfulProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.NOW;
+import static io.quorate.control.observe.readmodel.SampleServers.brokenReplica;
+import static io.quorate.control.observe.readmodel.SampleServers.failedProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.primary;
+import static io.quorate.control.observe.readmodel.SampleServers.replica;
+import static io.quorate.control.observe.readmodel.SampleServers.successfulProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.readmodel.SampleServers;
+import io.quorate.control.observe.readmodel.SampleServers;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,24 +1,24 @@
 package io.quorate.readiness;
 
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
-import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+import static io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.analysis.AnalysisSettings;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.readiness.IsolationFencing;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.Warning;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.control.observe.readmodel.FakeLog;
+import io.quorate.control.observe.readmodel.LiveReadModel;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Topologies;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
-import io.quorate.readmodel.FakeLog;
-import io.quorate.readmodel.LiveReadModel;
-import io.quorate.readmodel.SampleServers;
-import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.plan.readiness.IsolationFencing;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
-import io.quorate.recovery.plan.readiness.Warning;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

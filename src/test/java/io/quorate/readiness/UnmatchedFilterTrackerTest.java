@@ -3,9 +3,9 @@ package io.quorate.readiness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.regex.UserPattern;
+import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
-import io.quorate.recovery.plan.readiness.UnmatchedFilterEntry;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

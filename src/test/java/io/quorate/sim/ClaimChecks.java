@@ -32,7 +32,7 @@ final class ClaimChecks implements SimRaft.Listener {
     private static final StackWalker STACK = StackWalker.getInstance();
     private static final List<String> HELPER_PACKAGES =
             List.of("io.quorate.sim.", "io.quorate.base.concurrent.", "io.quorate.adapters.mysql.");
-    private static final String EXECUTOR_PACKAGE = "io.quorate.operations.executor.";
+    private static final String EXECUTOR_PACKAGE = "io.quorate.control.act.operations.executor.";
 
     private record Commit(long nanos, ReplicatedState state) {}
 
@@ -86,7 +86,7 @@ final class ClaimChecks implements SimRaft.Listener {
             return;
         }
         long start = stepStart(statement)
-                - (sender.startsWith("io.quorate.reconcile.ReplicaReconnect") ? MAX_RECONNECT_NANOS : 0);
+                - (sender.startsWith("io.quorate.control.act.reconcile.ReplicaReconnect") ? MAX_RECONNECT_NANOS : 0);
         boolean wasAdmitted = false;
         for (int i = commits.size() - 1; i >= 0 && !wasAdmitted; i--) {
             Commit commit = commits.get(i);
@@ -105,9 +105,9 @@ final class ClaimChecks implements SimRaft.Listener {
 
     /** Fencing waits for no claim, and a begun step restores what it has lowered or stopped. */
     private static boolean isException(String sender, Statement statement) {
-        return sender.startsWith("io.quorate.recovery.run.FenceAttempt")
-                || sender.startsWith("io.quorate.reconcile.FenceAction")
-                || sender.startsWith("io.quorate.supervision.isolation.")
+        return sender.startsWith("io.quorate.control.act.recovery.run.FenceAttempt")
+                || sender.startsWith("io.quorate.control.act.reconcile.FenceAction")
+                || sender.startsWith("io.quorate.control.diagnose.supervision.isolation.")
                 || statement.kind() == Kind.SET_READ_ONLY
                 || statement.kind() == Kind.SET_NET_TIMEOUT;
     }
@@ -115,14 +115,14 @@ final class ClaimChecks implements SimRaft.Listener {
     private static boolean isAdmitted(String sender, Statement statement, ReplicatedState state) {
         InstanceKey server = statement.server().key();
         List<RecoveryRecord> recoveries = state.recoveries().running();
-        if (sender.startsWith("io.quorate.recovery.run.")) {
+        if (sender.startsWith("io.quorate.control.act.recovery.run.")) {
             return recoveries.stream().anyMatch(recovery -> recovery.node().equals(statement.node()))
                     || isRollbackOfDeposedLeader(statement, state);
         }
         Predicate<RecoveryRecord> involvesServer =
                 recovery -> recovery.failure().key().equals(server)
                         || recovery.failure().replicas().contains(server);
-        if (sender.startsWith("io.quorate.reconcile.ReplicaReconnect")) {
+        if (sender.startsWith("io.quorate.control.act.reconcile.ReplicaReconnect")) {
             // A reconnect gathers the evidence for a failover, so it yields only to the recovery of its own source.
             return recoveries.stream()
                     .noneMatch(recovery -> statement
@@ -137,17 +137,17 @@ final class ClaimChecks implements SimRaft.Listener {
         boolean isLocked = Optional.ofNullable(state.metadata().maintenances().get(server))
                 .filter(record -> record.isActiveAt(EventLoop.START.plusNanos(statement.sentAtNanos())))
                 .isPresent();
-        if (sender.startsWith("io.quorate.operations.run.")
-                || sender.startsWith("io.quorate.reconcile.IsolationAction")) {
+        if (sender.startsWith("io.quorate.control.act.operations.run.")
+                || sender.startsWith("io.quorate.control.act.reconcile.IsolationAction")) {
             return isLocked;
         }
-        if (sender.startsWith("io.quorate.jobs.")) {
+        if (sender.startsWith("io.quorate.control.act.jobs.")) {
             return !isLocked
                     && state.jobRegistry().jobs().stream()
                             .flatMap(job -> job.clusters().stream())
                             .anyMatch(work -> work.isHeld() || work.needsCleanUp());
         }
-        return sender.startsWith("io.quorate.reconcile.") && !isLocked;
+        return sender.startsWith("io.quorate.control.act.reconcile.") && !isLocked;
     }
 
     /** {@link Invariant#LEASE} limits what such a node may do, and for how long. */

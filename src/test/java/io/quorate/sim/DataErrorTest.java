@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.plan.server.SkipQuery;
+import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
-import io.quorate.operations.plan.server.SkipQuery;
-import io.quorate.operations.run.OperationRequest;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.operations.plan.Operation;
-import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.operations.plan.provision.AddReplica;
-import io.quorate.operations.plan.provision.CopyOptions;
-import io.quorate.operations.plan.provision.Rebuild;
-import io.quorate.operations.plan.provision.RejoinByClone;
-import io.quorate.operations.run.OperationReport;
-import io.quorate.operations.run.OperationRequest;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
+import io.quorate.control.act.operations.plan.provision.AddReplica;
+import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.Rebuild;
+import io.quorate.control.act.operations.plan.provision.RejoinByClone;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.sim.server.SimServer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.quorate.sim;
 
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.gtid.ForgetErrant;
-import io.quorate.operations.plan.provision.PendingCopy;
 import io.quorate.sim.server.Statement;
 import java.util.ArrayList;
 import java.util.List;

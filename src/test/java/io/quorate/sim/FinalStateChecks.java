@@ -1,17 +1,17 @@
 package io.quorate.sim;
 
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
-import io.quorate.operations.plan.provision.PendingCopy;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.reconcile.plan.IsolationFence;
-import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;

@@ -1,15 +1,15 @@
 package io.quorate.sim;
 
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.control.act.operations.plan.server.StartReplica;
+import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
+import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
+import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.operations.plan.Operation;
-import io.quorate.operations.plan.Step.SetSemiSync.Side;
-import io.quorate.operations.plan.server.StartReplica;
-import io.quorate.operations.plan.server.SwitchReadOnly;
-import io.quorate.operations.plan.server.SwitchSemiSync;
-import io.quorate.operations.run.OperationRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.jobs.plan.SpareServerCheck.Risk;
+import io.quorate.control.act.jobs.plan.SpareServerCheck.Risk;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;

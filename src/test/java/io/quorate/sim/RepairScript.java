@@ -2,10 +2,10 @@ package io.quorate.sim;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.RepairKeys;
+import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
-import io.quorate.reconcile.plan.ServerFacts;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;

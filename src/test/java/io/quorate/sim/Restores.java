@@ -3,7 +3,7 @@ package io.quorate.sim;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Transition;
-import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

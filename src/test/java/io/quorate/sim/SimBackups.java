@@ -6,7 +6,7 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;

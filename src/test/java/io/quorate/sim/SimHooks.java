@@ -7,7 +7,7 @@ import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookOptions;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.control.act.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

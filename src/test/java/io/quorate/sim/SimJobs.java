@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.jobs.Job;
@@ -12,7 +13,6 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobSchedule;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.users.Permissions;
-import io.quorate.operations.run.RequestRegistry;
 import io.quorate.service.Jobs;
 import io.quorate.service.Requester;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.control.observe.probing.ProbeSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
-import io.quorate.probing.ProbeSettings;
 import io.quorate.sim.server.Reply;
 import io.quorate.sim.server.SimGateway;
 import java.time.Duration;

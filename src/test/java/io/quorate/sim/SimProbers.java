@@ -1,9 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.control.observe.probing.ProbeSettings;
+import io.quorate.control.observe.probing.Probers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.probing.ProbeSettings;
-import io.quorate.probing.Probers;
 import io.quorate.sim.server.SimGateways;
 import java.util.HashSet;
 import java.util.List;

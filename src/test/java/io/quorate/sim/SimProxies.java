@@ -1,11 +1,11 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.ProxyKeys;
+import io.quorate.control.route.proxy.Proxy;
+import io.quorate.control.route.proxy.ProxyKind;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.proxy.Proxy;
-import io.quorate.proxy.ProxyKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.quorate.sim;
 
+import io.quorate.control.route.proxy.Proxy;
+import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
-import io.quorate.proxy.Proxy;
-import io.quorate.proxy.ProxyException;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.ArrayList;

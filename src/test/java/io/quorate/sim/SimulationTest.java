@@ -3,8 +3,8 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.control.diagnose.policy.Setting;
 import io.quorate.model.jobs.JobKind;
-import io.quorate.policy.Setting;
 import io.quorate.sim.mutation.Mutants;
 import io.quorate.sim.server.StatementOutcome;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.quorate.api.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.api.Timestamps;
-import io.quorate.readmodel.BlockedRecovery;
+import io.quorate.control.observe.readmodel.BlockedRecovery;
 import java.io.IOException;
 
 /** Writes a blocked recovery with the reason. If an earlier recovery blocks it, that recovery's ID is included. */

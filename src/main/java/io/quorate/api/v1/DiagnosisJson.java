@@ -1,13 +1,13 @@
 package io.quorate.api.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.Facts;
-import io.quorate.analysis.ReplicaCounts;
-import io.quorate.analysis.StructureWarning;
 import io.quorate.api.Json;
 import io.quorate.api.Timestamps;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.Facts;
+import io.quorate.control.diagnose.analysis.ReplicaCounts;
+import io.quorate.control.diagnose.analysis.StructureWarning;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;

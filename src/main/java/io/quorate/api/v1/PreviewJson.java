@@ -2,8 +2,8 @@ package io.quorate.api.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.api.Json;
+import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Preview;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.quorate.api.v1;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.api.Json;
 import io.quorate.api.Timestamps;
-import io.quorate.readmodel.ProbeSample;
+import io.quorate.control.observe.readmodel.ProbeSample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.api.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.api.Json;
-import io.quorate.readmodel.ProbeConcurrency;
+import io.quorate.control.observe.readmodel.ProbeConcurrency;
 import java.io.IOException;
 import java.util.List;
 

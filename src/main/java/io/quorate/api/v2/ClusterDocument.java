@@ -2,13 +2,13 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.quorate.analysis.Diagnosis;
 import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.Member;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.Thresholds;
 import io.quorate.model.findings.FindingSeverity;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

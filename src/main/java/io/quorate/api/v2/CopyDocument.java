@@ -1,7 +1,7 @@
 package io.quorate.api.v2;
 
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.provision.PendingCopy;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

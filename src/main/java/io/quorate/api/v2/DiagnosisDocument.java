@@ -1,13 +1,13 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.analysis.Diagnosis;
-import io.quorate.analysis.DiagnosisCode;
-import io.quorate.analysis.Evidence;
-import io.quorate.analysis.ReplicaCounts;
-import io.quorate.analysis.Severity;
-import io.quorate.analysis.StructureWarning;
-import io.quorate.readmodel.ClusterView;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.Evidence;
+import io.quorate.control.diagnose.analysis.ReplicaCounts;
+import io.quorate.control.diagnose.analysis.Severity;
+import io.quorate.control.diagnose.analysis.StructureWarning;
+import io.quorate.control.observe.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.api.v2;
 
-import io.quorate.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.RecoveryRecord;
 import java.util.Locale;
 

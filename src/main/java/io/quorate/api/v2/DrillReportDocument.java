@@ -1,8 +1,8 @@
 package io.quorate.api.v2;
 
-import io.quorate.jobs.plan.drill.DrillResult;
-import io.quorate.jobs.plan.drill.DrillResult.Figures;
-import io.quorate.jobs.plan.drill.LastDrill;
+import io.quorate.control.act.jobs.plan.drill.DrillResult;
+import io.quorate.control.act.jobs.plan.drill.DrillResult.Figures;
+import io.quorate.control.act.jobs.plan.drill.LastDrill;
 import io.quorate.model.jobs.Job;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -11,7 +12,6 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.Thresholds;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

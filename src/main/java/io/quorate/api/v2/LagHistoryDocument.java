@@ -1,7 +1,7 @@
 package io.quorate.api.v2;
 
+import io.quorate.control.observe.readmodel.LagHistory;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.LagHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.consensus.log.Leadership;
-import io.quorate.readmodel.NodeFacts;
+import io.quorate.control.observe.readmodel.NodeFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

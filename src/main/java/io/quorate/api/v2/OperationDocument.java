@@ -2,8 +2,8 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Preview;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

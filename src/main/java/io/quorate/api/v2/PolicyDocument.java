@@ -2,11 +2,11 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.quorate.policy.ClusterPolicy;
-import io.quorate.policy.ConfiguredPolicy;
-import io.quorate.policy.ConfiguredPolicy.Source;
-import io.quorate.policy.Setting;
-import io.quorate.readmodel.ClusterView;
+import io.quorate.control.diagnose.policy.ClusterPolicy;
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
+import io.quorate.control.diagnose.policy.ConfiguredPolicy.Source;
+import io.quorate.control.diagnose.policy.Setting;
+import io.quorate.control.observe.readmodel.ClusterView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.api.v2;
 
-import io.quorate.readmodel.QuarantinedServer;
+import io.quorate.control.observe.readmodel.QuarantinedServer;
 
 @ApiDoc("A server that has errant transactions and became reachable again after a recovery.")
 public record QuarantinedDocument(

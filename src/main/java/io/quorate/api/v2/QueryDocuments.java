@@ -1,9 +1,9 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.DiagnosisCode;
-import io.quorate.readmodel.ProbeSample;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ProbeSample;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.analysis.DiagnosisCode;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.BlockedRecovery;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -9,7 +10,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.WriteOutage;
-import io.quorate.readmodel.BlockedRecovery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.quorate.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.api.v2.OperationDocument.PlannedStep;
 import io.quorate.api.v2.OperationDocument.ServerReason;
-import io.quorate.operations.plan.Preview;
-import io.quorate.recovery.plan.CandidateVerdict;
-import io.quorate.recovery.plan.gate.Check;
-import io.quorate.recovery.plan.gate.Gate;
-import io.quorate.recovery.plan.readiness.ReadinessForecast;
-import io.quorate.recovery.plan.readiness.SuccessorForecast;
+import io.quorate.control.act.operations.plan.Preview;
+import io.quorate.control.act.recovery.plan.CandidateVerdict;
+import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.Gate;
+import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.SuccessorForecast;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.quorate.api.v2;
 
 import io.quorate.api.TopologySnapshotText;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.TopologySnapshot.Placement;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

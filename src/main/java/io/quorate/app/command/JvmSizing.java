@@ -2,9 +2,9 @@ package io.quorate.app.command;
 
 import io.quorate.app.process.HeapLimiter;
 import io.quorate.base.concurrent.PeriodicTask;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;

@@ -3,7 +3,7 @@ package io.quorate.app.control;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.jobs.rolling.RestartHooks;
+import io.quorate.control.act.jobs.rolling.RestartHooks;
 import java.util.Map;
 
 /** Looks for {@code RestartProcesses} in the current configuration. */

@@ -1,18 +1,18 @@
 package io.quorate.app.control;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.jobs.JobDefinition;
-import io.quorate.jobs.JobPlanning;
-import io.quorate.jobs.TakeoverJob;
-import io.quorate.jobs.drill.DrillJob;
-import io.quorate.jobs.plan.EvacuationPlanner;
-import io.quorate.jobs.plan.TakeoverJobPlanner;
-import io.quorate.jobs.rolling.RollingRestart;
+import io.quorate.control.act.jobs.JobDefinition;
+import io.quorate.control.act.jobs.JobPlanning;
+import io.quorate.control.act.jobs.TakeoverJob;
+import io.quorate.control.act.jobs.drill.DrillJob;
+import io.quorate.control.act.jobs.plan.EvacuationPlanner;
+import io.quorate.control.act.jobs.plan.TakeoverJobPlanner;
+import io.quorate.control.act.jobs.rolling.RollingRestart;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.JobCommands;
 import java.util.ArrayList;
 import java.util.List;

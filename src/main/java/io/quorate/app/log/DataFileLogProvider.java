@@ -16,7 +16,7 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.operations.query.ServerQueries;
+import io.quorate.control.act.operations.query.ServerQueries;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
 import io.quorate.service.port.LocalMember;

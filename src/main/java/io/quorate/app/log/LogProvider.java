@@ -6,7 +6,7 @@ import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.log.peer.NoPeers;
 import io.quorate.consensus.log.peer.PeerChannel;
-import io.quorate.operations.query.ServerQueries;
+import io.quorate.control.act.operations.query.ServerQueries;
 import io.quorate.service.port.LocalMember;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.quorate.adapters.hooks.HookEvent;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.control.act.recovery.run.RecoveryServices;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -8,7 +8,7 @@ import io.quorate.adapters.hooks.HookValues;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.control.act.recovery.run.RecoveryServices;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.quorate.app.node;
 
 import io.quorate.config.LiveConfiguration;
+import io.quorate.control.diagnose.supervision.health.HealthCheck;
+import io.quorate.control.diagnose.supervision.health.RepeatedAttemptCheck;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.NodesReport;
-import io.quorate.supervision.health.HealthCheck;
-import io.quorate.supervision.health.RepeatedAttemptCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -18,7 +18,7 @@ import io.quorate.config.LiveConfiguration;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.raft.actor.AkkaSettings;
-import io.quorate.readmodel.ReadModel;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.service.port.LocalMember;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.quorate.app.node;
 
 import io.quorate.adapters.mysql.Accounts;
+import io.quorate.control.diagnose.policy.Policies;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.policy.Policies;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.ReadModel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

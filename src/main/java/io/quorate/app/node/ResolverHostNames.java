@@ -2,8 +2,8 @@ package io.quorate.app.node;
 
 import io.quorate.adapters.mysql.resolve.HostnameResolver;
 import io.quorate.base.dns.NameLookups;
+import io.quorate.control.route.publishing.HostNames;
 import io.quorate.model.InstanceKey;
-import io.quorate.publishing.HostNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,9 +2,9 @@ package io.quorate.app.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.app.process.HeapLimiter;
+import io.quorate.control.diagnose.supervision.health.HealthCheck;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
-import io.quorate.supervision.health.HealthCheck;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;

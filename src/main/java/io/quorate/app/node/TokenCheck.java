@@ -1,5 +1,6 @@
 package io.quorate.app.node;
 
+import io.quorate.control.diagnose.supervision.health.HealthCheck;
 import io.quorate.model.Printable;
 import io.quorate.model.WallTime;
 import io.quorate.model.nodes.HealthProblem;
@@ -7,7 +8,6 @@ import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.users.ApiToken;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.TokenUses.Use;
-import io.quorate.supervision.health.HealthCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

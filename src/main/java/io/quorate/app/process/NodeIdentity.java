@@ -4,7 +4,7 @@ import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.base.dns.LocalHostName;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.readmodel.NodeFacts;
+import io.quorate.control.observe.readmodel.NodeFacts;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -5,10 +5,10 @@ import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.PseudoGtidKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.operations.run.OperationServices;
-import io.quorate.operations.run.PseudoGtidInjector;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.ReadModel;
+import io.quorate.control.act.operations.run.OperationServices;
+import io.quorate.control.act.operations.run.PseudoGtidInjector;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import java.security.SecureRandom;
 
 /** Injects Pseudo-GTID entries every few seconds ({@code AutoPseudoGTID}). */

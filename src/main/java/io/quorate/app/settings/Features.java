@@ -3,12 +3,12 @@ package io.quorate.app.settings;
 import io.quorate.adapters.hooks.HookChecks;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.FeatureRules;
+import io.quorate.control.diagnose.supervision.peers.PeerChecks;
+import io.quorate.control.route.proxy.kinds.ProxyChecks;
+import io.quorate.control.route.proxy.kinds.ProxyKinds;
+import io.quorate.control.route.publishing.external.PublishingChecks;
 import io.quorate.http.oidc.OidcChecks;
-import io.quorate.proxy.kinds.ProxyChecks;
-import io.quorate.proxy.kinds.ProxyKinds;
-import io.quorate.publishing.external.PublishingChecks;
 import io.quorate.service.users.UserChecks;
-import io.quorate.supervision.peers.PeerChecks;
 import java.util.List;
 
 /** Collects the features' rules for the configuration, because the package {@code config} may not import them. */

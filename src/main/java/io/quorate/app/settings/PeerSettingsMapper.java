@@ -4,7 +4,7 @@ import io.quorate.config.Configuration;
 import io.quorate.config.keys.RaftKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.TopologyKeys;
-import io.quorate.supervision.peers.PeerSettings;
+import io.quorate.control.diagnose.supervision.peers.PeerSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

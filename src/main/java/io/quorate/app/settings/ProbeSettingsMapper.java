@@ -4,7 +4,7 @@ import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.TopologyKeys;
-import io.quorate.probing.ProbeSettings;
+import io.quorate.control.observe.probing.ProbeSettings;
 import java.util.Optional;
 
 /** Maps the configuration to the probe and ping settings. */

@@ -3,9 +3,9 @@ package io.quorate.app.settings;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.route.proxy.ProxyKind;
+import io.quorate.control.route.proxy.control.ProxySettings;
 import io.quorate.model.proxies.ProxyDefinition;
-import io.quorate.proxy.ProxyKind;
-import io.quorate.proxy.control.ProxySettings;
 import java.util.ArrayList;
 import java.util.List;
 

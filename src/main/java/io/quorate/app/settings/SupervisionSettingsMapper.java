@@ -4,8 +4,8 @@ import io.quorate.config.Configuration;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.supervision.DiscoverySettings;
-import io.quorate.supervision.Housekeeping;
+import io.quorate.control.diagnose.supervision.DiscoverySettings;
+import io.quorate.control.diagnose.supervision.Housekeeping;
 
 /** Maps the configuration to the discovery and housekeeping settings. */
 public final class SupervisionSettingsMapper {

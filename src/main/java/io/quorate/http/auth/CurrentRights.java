@@ -1,5 +1,6 @@
 package io.quorate.http.auth;
 
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.http.Authentication;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.users.ApiToken;
@@ -8,7 +9,6 @@ import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Principal;
 import io.quorate.model.users.RightsCheck;
 import io.quorate.model.users.Role;
-import io.quorate.readmodel.ReadModel;
 import io.quorate.service.Authorizer;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.quorate.http.routing;
 
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.ReadModel;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,14 +1,14 @@
 package io.quorate.http.v1;
 
 import io.quorate.api.v1.KeyJson;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.HostMatch;
+import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.HostMatch;
-import io.quorate.readmodel.NameLookup;
 import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Optional;

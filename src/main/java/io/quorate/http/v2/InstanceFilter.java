@@ -2,13 +2,13 @@ package io.quorate.http.v2;
 
 import io.quorate.api.v2.ClusterDocument;
 import io.quorate.api.v2.InstanceDocument;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.HttpSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Problem;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerVersion;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import java.time.Instant;

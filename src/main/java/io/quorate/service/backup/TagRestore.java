@@ -4,9 +4,9 @@ import static io.quorate.service.backup.RestorePlan.filterEntries;
 
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReservedTags;
-import io.quorate.operations.plan.provision.PendingCopy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.quorate.service.catalog;
 
 import io.quorate.api.v2.OperationDocument;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.Operation;
-import io.quorate.readmodel.HostMatch;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
 import java.util.List;

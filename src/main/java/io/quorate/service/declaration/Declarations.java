@@ -6,7 +6,7 @@ import io.quorate.api.v2.DeclarationDocuments.DeclaredChange;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.base.text.Plurals;
 import io.quorate.consensus.statemachine.ClusterChange.ApplyDeclaration;
-import io.quorate.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Requester;

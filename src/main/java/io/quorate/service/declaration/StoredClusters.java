@@ -2,13 +2,13 @@ package io.quorate.service.declaration;
 
 import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.control.observe.readmodel.SuccessorChain;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.LeftBehindServers;
-import io.quorate.readmodel.SuccessorChain;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -5,7 +5,6 @@ import static io.quorate.service.imports.ImportDraft.requireValidName;
 import static io.quorate.service.imports.ImportDraft.requireValidTime;
 import static io.quorate.service.imports.ImportDraft.truncate;
 
-import io.quorate.analysis.DiagnosisCode;
 import io.quorate.api.v2.ImportRequest.ImportedAcknowledgement;
 import io.quorate.api.v2.ImportRequest.ImportedRecovery;
 import io.quorate.config.keys.ProcessKeys;
@@ -16,6 +15,7 @@ import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
 import io.quorate.consensus.statemachine.RecoveryChange.ResolveRecovery;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;

@@ -1,10 +1,10 @@
 package io.quorate.service.local;
 
+import io.quorate.control.diagnose.supervision.DiscoverySettings;
+import io.quorate.control.diagnose.supervision.Supervisors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.service.port.DiscoveryCommands;
-import io.quorate.supervision.DiscoverySettings;
-import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -1,11 +1,11 @@
 package io.quorate.service.local;
 
-import io.quorate.operations.executor.StepReport;
-import io.quorate.operations.plan.OperationPolicy;
-import io.quorate.operations.query.ServerQueries;
-import io.quorate.operations.run.OperationReport;
-import io.quorate.operations.run.OperationRequest;
-import io.quorate.operations.run.Operations;
+import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.plan.OperationPolicy;
+import io.quorate.control.act.operations.query.ServerQueries;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.operations.run.Operations;
 import io.quorate.service.port.OperationCommands;
 import java.time.Duration;
 import java.util.List;

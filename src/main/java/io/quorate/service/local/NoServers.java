@@ -1,8 +1,8 @@
 package io.quorate.service.local;
 
+import io.quorate.control.route.publishing.HostNames;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.publishing.HostNames;
 import io.quorate.service.port.DiscoveryCommands;
 import io.quorate.service.port.RecoveryCommands;
 import java.net.InetAddress;

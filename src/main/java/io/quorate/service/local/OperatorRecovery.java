@@ -1,15 +1,15 @@
 package io.quorate.service.local;
 
+import io.quorate.control.act.operations.run.RequestRegistry;
+import io.quorate.control.act.recovery.run.RecoveryOutcome;
+import io.quorate.control.diagnose.supervision.Supervisors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WriteOutage;
-import io.quorate.operations.run.RequestRegistry;
-import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands;
-import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.quorate.service.port;
 
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
-import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
 import java.util.List;
 

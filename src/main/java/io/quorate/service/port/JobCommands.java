@@ -1,9 +1,9 @@
 package io.quorate.service.port;
 
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
-import io.quorate.readmodel.ClusterView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

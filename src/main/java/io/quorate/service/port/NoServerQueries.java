@@ -1,15 +1,15 @@
 package io.quorate.service.port;
 
 import io.quorate.consensus.raft.core.log.Entry;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.EquivalentCoordinates;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.query.LogQueries;
+import io.quorate.control.act.operations.query.ServerQueries;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.operations.plan.Checked;
-import io.quorate.operations.plan.EquivalentCoordinates;
-import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.query.LogQueries;
-import io.quorate.operations.query.ServerQueries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

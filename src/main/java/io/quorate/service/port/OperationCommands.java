@@ -1,12 +1,12 @@
 package io.quorate.service.port;
 
-import io.quorate.operations.executor.StepReport;
-import io.quorate.operations.plan.OperationPolicy;
-import io.quorate.operations.plan.PlanningResult.Refusal;
-import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.query.ServerQueries;
-import io.quorate.operations.run.OperationReport;
-import io.quorate.operations.run.OperationRequest;
+import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.plan.OperationPolicy;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.query.ServerQueries;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -3,9 +3,9 @@ package io.quorate.service.port;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.ClientLog;
 import io.quorate.consensus.log.ReplicatedLog;
-import io.quorate.proxy.DriverRoutes;
-import io.quorate.publishing.HostNames;
-import io.quorate.readmodel.ReadModel;
+import io.quorate.control.observe.readmodel.ReadModel;
+import io.quorate.control.route.proxy.DriverRoutes;
+import io.quorate.control.route.publishing.HostNames;
 import java.time.InstantSource;
 import java.util.Optional;
 

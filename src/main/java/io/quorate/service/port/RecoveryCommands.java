@@ -1,7 +1,7 @@
 package io.quorate.service.port;
 
+import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.run.RequestRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

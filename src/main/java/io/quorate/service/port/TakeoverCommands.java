@@ -1,10 +1,10 @@
 package io.quorate.service.port;
 
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.Preview;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverCommand;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.operations.plan.PlanningResult.Refusal;
-import io.quorate.operations.plan.Preview;
-import io.quorate.operations.plan.RefusalCode;
-import io.quorate.recovery.plan.takeover.TakeoverCommand;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

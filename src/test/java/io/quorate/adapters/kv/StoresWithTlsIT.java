@@ -10,7 +10,7 @@ import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
-import io.quorate.publishing.external.KeyValueSettingsMapper;
+import io.quorate.control.route.publishing.external.KeyValueSettingsMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.observe.probing.Prober;
+import io.quorate.control.observe.probing.ProberFixtures;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.Secret;
-import io.quorate.probing.Prober;
-import io.quorate.probing.ProberFixtures;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
@@ -204,8 +204,8 @@ class HarmlessMonitoringIT {
 
         Monitor(InstanceKey key, MySqlSettings settings) {
             latestObservation = new AtomicReference<>(Observation.unprobed(key));
-            var defaults = io.quorate.probing.ProbeSettings.DEFAULT;
-            var frequentProbes = new io.quorate.probing.ProbeSettings(
+            var defaults = io.quorate.control.observe.probing.ProbeSettings.DEFAULT;
+            var frequentProbes = new io.quorate.control.observe.probing.ProbeSettings(
                     Duration.ofMillis(500),
                     defaults.minPingPeriod(),
                     defaults.pingTimeout(),

@@ -1,18 +1,18 @@
 package io.quorate.api.v1;
 
-import static io.quorate.readmodel.SampleServers.NOW;
-import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.NOW;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.Json;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Downtime;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.Thresholds;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.SampleServers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.api.v1;
 
-import static io.quorate.readmodel.SampleServers.NOW;
-import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.NOW;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Json;

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.client.Credentials;
 import io.quorate.config.keys.Values;
-import io.quorate.readmodel.FakeLog;
+import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.service.imports.ImportPlan;
 import java.io.IOException;
 import java.net.InetAddress;

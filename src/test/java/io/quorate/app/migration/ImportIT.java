@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.LocalNode;
 import io.quorate.app.Main;
 import io.quorate.consensus.log.shared.SharedLogs;
-import io.quorate.readmodel.FleetEvent;
+import io.quorate.control.observe.readmodel.FleetEvent;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;

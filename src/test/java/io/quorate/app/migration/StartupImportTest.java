@@ -11,7 +11,7 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.readmodel.FakeLog;
+import io.quorate.control.observe.readmodel.FakeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,17 +1,17 @@
 package io.quorate.app.node;
 
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.Accounts.Account;
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
+import io.quorate.control.diagnose.policy.ReplicatedPolicies;
+import io.quorate.control.observe.readmodel.FakeLog;
+import io.quorate.control.observe.readmodel.LiveReadModel;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Secret;
-import io.quorate.policy.ConfiguredPolicy;
-import io.quorate.policy.ReplicatedPolicies;
-import io.quorate.readmodel.FakeLog;
-import io.quorate.readmodel.LiveReadModel;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

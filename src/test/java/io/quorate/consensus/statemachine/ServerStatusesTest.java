@@ -5,13 +5,13 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.control.observe.readmodel.FakeLog;
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
-import io.quorate.readmodel.FakeLog;
-import io.quorate.readmodel.PastRecoveries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

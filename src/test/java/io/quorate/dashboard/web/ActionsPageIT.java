@@ -1,12 +1,12 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,19 +1,19 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.readmodel.SampleServers.brokenReplica;
-import static io.quorate.readmodel.SampleServers.failedProbe;
-import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.successfulProbe;
-import static io.quorate.readmodel.SampleServers.topology;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.SampleServers.brokenReplica;
+import static io.quorate.control.observe.readmodel.SampleServers.failedProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.primary;
+import static io.quorate.control.observe.readmodel.SampleServers.replica;
+import static io.quorate.control.observe.readmodel.SampleServers.successfulProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.topology;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Downtime;
-import io.quorate.readmodel.SampleServers;
 import java.time.Duration;
 import java.util.TreeSet;
 import org.awaitility.core.ThrowingRunnable;

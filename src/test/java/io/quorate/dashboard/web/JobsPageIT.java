@@ -1,11 +1,12 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.JobChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.SampleJobs;
 import io.quorate.http.SampleProxies;
 import io.quorate.model.jobs.Job;
@@ -14,7 +15,6 @@ import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
-import io.quorate.readmodel.SampleServers;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

@@ -1,7 +1,8 @@
 package io.quorate.dashboard.web;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationLag;
@@ -9,7 +10,6 @@ import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.SampleServers;
 import java.util.List;
 import java.util.stream.IntStream;
 

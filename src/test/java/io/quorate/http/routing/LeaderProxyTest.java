@@ -1,6 +1,6 @@
 package io.quorate.http.routing;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
@@ -9,12 +9,12 @@ import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.consensus.log.FakeNodeCluster;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.SampleServers;
 import io.quorate.sandbox.FreePort;
 import io.quorate.service.port.Telemetry;
 import java.io.IOException;
@@ -105,7 +105,7 @@ class LeaderProxyTest {
 
     @Test
     void aReadIsAnsweredFromTheFollowersOwnView() {
-        publishUnanalyzed(follower.readModel, io.quorate.readmodel.SampleServers.paymentsTopology());
+        publishUnanalyzed(follower.readModel, io.quorate.control.observe.readmodel.SampleServers.paymentsTopology());
         assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
         assertThat(get("/api/leader-check")).startsWith("HTTP/1.1 404");
         assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 200").endsWith("\"OK\"");

@@ -1,7 +1,7 @@
 package io.quorate.http.server;
 
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Sink;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.HostileRequests;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
@@ -17,7 +18,6 @@ import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.SampleServers;
 import io.quorate.service.port.Telemetry;
 import java.time.Duration;
 import java.util.List;

@@ -1,19 +1,19 @@
 package io.quorate.service.port;
 
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.AnalyzerFixtures;
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.control.diagnose.analysis.AnalyzerFixtures;
+import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.http.OpenApiValidator;
 import io.quorate.http.TestNode;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.PastRecoveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

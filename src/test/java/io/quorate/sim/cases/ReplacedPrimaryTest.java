@@ -3,9 +3,9 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;

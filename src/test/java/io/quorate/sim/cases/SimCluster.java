@@ -3,14 +3,14 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.analysis.Diagnosis;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Downtime;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.FleetView;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;

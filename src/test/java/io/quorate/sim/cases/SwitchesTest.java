@@ -2,8 +2,8 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.analysis.Diagnosis;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -11,20 +11,20 @@ import java.util.stream.LongStream;
  */
 public final class Mutants {
 
-    static final String GATE = "operations/plan/erase/ErasureGate";
+    static final String GATE = "control/act/operations/plan/erase/ErasureGate";
 
-    private static final String DONOR_RULES = "operations/plan/provision/DonorRules";
-    private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";
-    private static final String FAILED_PRIMARY = "recovery/run/failover/FailedPrimary";
-    private static final String QUORUM = "recovery/plan/failover/AcknowledgerQuorum";
-    private static final String TAKEOVER = "recovery/run/takeover/PlannedTakeover";
+    private static final String DONOR_RULES = "control/act/operations/plan/provision/DonorRules";
+    private static final String FAILOVER = "control/act/recovery/run/failover/PrimaryFailover";
+    private static final String FAILED_PRIMARY = "control/act/recovery/run/failover/FailedPrimary";
+    private static final String QUORUM = "control/act/recovery/plan/failover/AcknowledgerQuorum";
+    private static final String TAKEOVER = "control/act/recovery/run/takeover/PlannedTakeover";
 
     static final List<Mutant> ALL = List.of(
             new Mutant(
                     "A recovery does not check the leader's lease",
                     Invariant.LEASE,
                     69,
-                    new Patch("recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
+                    new Patch("control/act/recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
@@ -38,7 +38,7 @@ public final class Mutants {
                     Invariant.FENCE,
                     15,
                     new Patch(
-                            "reconcile/plan/FenceRules",
+                            "control/act/reconcile/plan/FenceRules",
                             "Optional.of(new ServerRepair.EnforceFence(status, server, wasMadeWritableWithoutRestart))",
                             "Optional.empty()")),
             new Mutant(
@@ -56,7 +56,7 @@ public final class Mutants {
                     Invariant.CONVERGENCE,
                     218,
                     new Patch(
-                            "recovery/run/failover/FailoverUndo",
+                            "control/act/recovery/run/failover/FailoverUndo",
                             "if (aborted.undo().restartsReplicas()) {",
                             "if (false) {")),
             new Mutant(
@@ -64,7 +64,7 @@ public final class Mutants {
                     Invariant.SINGLE_WRITER,
                     3,
                     new Patch(
-                            "recovery/plan/takeover/TakeoverSteps",
+                            "control/act/recovery/plan/takeover/TakeoverSteps",
                             "new Step.SetReadOnly(primary.key(), true, true, timeout),",
                             "")),
             new Mutant(
@@ -77,24 +77,31 @@ public final class Mutants {
                     Invariant.COMPLETE_SUCCESSOR,
                     71,
                     new Patch(
-                            "recovery/plan/failover/CatchUp",
+                            "control/act/recovery/plan/failover/CatchUp",
                             "obtainableAmount(donor, reachedProgress) > 0",
                             "obtainableAmount(donor, reachedProgress) < 0")),
             new Mutant(
                     "Readiness ignores that semi-sync can fall back to asynchronous replication",
                     Invariant.READINESS,
                     377,
-                    new Patch("recovery/plan/readiness/LossForecast", "mayFallBack ? MaxLoss", "false ? MaxLoss")),
+                    new Patch(
+                            "control/act/recovery/plan/readiness/LossForecast",
+                            "mayFallBack ? MaxLoss",
+                            "false ? MaxLoss")),
             new Mutant(
                     "An interrupted recovery is not resumed",
                     Invariant.RECOVER,
                     76,
-                    new Patch("recovery/run/control/InterruptedRecoveries", "resume.accept(recovery);", "")),
+                    new Patch(
+                            "control/act/recovery/run/control/InterruptedRecoveries", "resume.accept(recovery);", "")),
             new Mutant(
                     "A stalled primary is treated like a dead one",
                     Invariant.HEALTHY_PRIMARY_KEPT,
                     218,
-                    new Patch("analysis/StallPolicy", "failure.kind() == ProbeFailure.Kind.TIMEOUT", "false")),
+                    new Patch(
+                            "control/diagnose/analysis/StallPolicy",
+                            "failure.kind() == ProbeFailure.Kind.TIMEOUT",
+                            "false")),
             new Mutant(
                     "A lossless failover promotes although too many acknowledging replicas are in doubt",
                     Invariant.LOSSLESS,
@@ -113,13 +120,16 @@ public final class Mutants {
                     "A new primary takes writes before it waits for replicas",
                     Invariant.LOSSLESS,
                     6,
-                    new Patch("recovery/plan/SemiSyncRoles", "Side.SOURCE, count() > 0", "Side.SOURCE, false")),
+                    new Patch(
+                            "control/act/recovery/plan/SemiSyncRoles",
+                            "Side.SOURCE, count() > 0",
+                            "Side.SOURCE, false")),
             new Mutant(
                     "A former primary that restarts writable stays writable",
                     Invariant.FENCE,
                     14,
                     new Patch(
-                            "reconcile/plan/FenceRules",
+                            "control/act/reconcile/plan/FenceRules",
                             "FormerPrimaries.hasRestartedWritable(facts.state(), observation)",
                             "false")),
             new Mutant(
@@ -127,7 +137,7 @@ public final class Mutants {
                     Invariant.DO_NO_HARM,
                     50,
                     new Patch(
-                            "reconcile/plan/DurabilityRules",
+                            "control/act/reconcile/plan/DurabilityRules",
                             "|| policy.scope().isObserveOnly()",
                             "|| topology.downtimeAt(facts.now()).isPresent()")),
             new Mutant(
@@ -147,27 +157,30 @@ public final class Mutants {
                     "A failover does not pre-empt a takeover",
                     Invariant.RECOVER,
                     44,
-                    new Patch("recovery/run/control/RecoveryLifecycle", "context.preempt(reason);", "")),
+                    new Patch("control/act/recovery/run/control/RecoveryLifecycle", "context.preempt(reason);", "")),
             new Mutant(
                     "Readiness forecasts a refusal for a stopped SQL thread that the failover starts",
                     Invariant.READINESS,
                     22686,
                     new Patch(
-                            "recovery/plan/failover/FreezeSteps",
+                            "control/act/recovery/plan/failover/FreezeSteps",
                             "ReplicationChannel channel = keepsRelayLogsByStarting(candidate)",
                             "ReplicationChannel channel = false")),
             new Mutant(
                     "An operation takes no lock",
                     Invariant.CLAIM,
                     2,
-                    new Patch("operations/run/OperationRun", "return isWithinMaintenance(scope)", "return true")),
+                    new Patch(
+                            "control/act/operations/run/OperationRun",
+                            "return isWithinMaintenance(scope)",
+                            "return true")),
             new Mutant(
                     "A server rejoins despite errant transactions",
                     Invariant.TABLES_AGREE,
                     43,
-                    new Patch("operations/plan/move/Rejoin", ".check(RejoinChecks::checkNotAhead)", ""),
+                    new Patch("control/act/operations/plan/move/Rejoin", ".check(RejoinChecks::checkNotAhead)", ""),
                     new Patch(
-                            "operations/plan/move/Rejoin",
+                            "control/act/operations/plan/move/Rejoin",
                             "isCloned || !RejoinChecks.isStoppedWithWaitingCommits(pair)",
                             "false")),
             withoutGateCheck(
@@ -199,7 +212,10 @@ public final class Mutants {
                     "The gate erases a server that replicates",
                     Invariant.ERASED_SERVER_UNUSED,
                     52,
-                    new Patch("operations/plan/erase/UsageRules", "isLastCheck && !erasure.isPurge();", "false;")),
+                    new Patch(
+                            "control/act/operations/plan/erase/UsageRules",
+                            "isLastCheck && !erasure.isPurge();",
+                            "false;")),
             withoutGateCheck(
                     "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 8, "usage::checkConditions"),
             withoutGateCheck(
@@ -217,7 +233,7 @@ public final class Mutants {
                     Invariant.ERASED_SERVER_UNUSED,
                     201,
                     new Patch(
-                            "operations/plan/erase/UsageRules",
+                            "control/act/operations/plan/erase/UsageRules",
                             "default -> erasure.copy().isPresent();",
                             "default -> false;")),
             withoutGateCheck(
@@ -248,7 +264,8 @@ public final class Mutants {
                             "if (text.isPresent() && !(use == Use.COPY"
                                     + " && (condition.isFilter() || condition == Condition.GAP"
                                     + " || condition == Condition.COPY_PENDING))) {"),
-                    new Patch("operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
+                    new Patch(
+                            "control/act/operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
             new Mutant(
                     "A server whose commits are blocked is a donor",
                     Invariant.COPY_CAN_FINISH,

@@ -1,6 +1,11 @@
 package io.quorate.http.v1.operations;
 
 import io.quorate.api.v1.KeyJson;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.move.Candidates;
+import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.OrchestratorPhrases;
@@ -9,11 +14,6 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.operations.plan.Checked;
-import io.quorate.operations.plan.PlanContext;
-import io.quorate.operations.plan.PlanningResult.Refusal;
-import io.quorate.operations.plan.move.Candidates;
-import io.quorate.operations.plan.move.Compatibility;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

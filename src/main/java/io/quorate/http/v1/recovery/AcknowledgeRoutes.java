@@ -3,12 +3,12 @@ package io.quorate.http.v1.recovery;
 import io.quorate.api.Json;
 import io.quorate.api.v1.KeyJson;
 import io.quorate.base.text.Plurals;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Acknowledgements;
 import java.util.concurrent.CompletionStage;
 

@@ -1,17 +1,17 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.Diagnosis;
 import io.quorate.api.Json;
 import io.quorate.api.v1.DiagnosisJson;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.NodeFacts;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.NodeFacts;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.Collection;

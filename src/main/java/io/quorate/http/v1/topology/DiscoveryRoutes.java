@@ -2,6 +2,7 @@ package io.quorate.http.v1.topology;
 
 import io.quorate.api.Json;
 import io.quorate.api.v1.KeyJson;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
@@ -12,7 +13,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Discovery;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.quorate.http.v1.topology;
 
 import io.quorate.api.Json;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -13,8 +15,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerVersion;
-import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.FleetView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

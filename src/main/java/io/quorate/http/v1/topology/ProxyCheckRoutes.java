@@ -1,12 +1,12 @@
 package io.quorate.http.v1.topology;
 
+import io.quorate.control.route.proxy.ProxyCheck;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
-import io.quorate.proxy.ProxyCheck;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Locale;

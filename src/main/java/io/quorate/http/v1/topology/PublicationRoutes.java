@@ -2,11 +2,11 @@ package io.quorate.http.v1.topology;
 
 import io.quorate.api.Json;
 import io.quorate.api.v1.RegistrationJson;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Publication;
 import java.util.Collection;
 import java.util.List;

@@ -6,6 +6,7 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.CopyDocument;
 import io.quorate.api.v2.InstanceDocument;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -14,7 +15,6 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Collection;

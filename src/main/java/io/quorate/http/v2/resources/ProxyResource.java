@@ -2,12 +2,12 @@ package io.quorate.http.v2.resources;
 
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.ProxyDocument;
+import io.quorate.control.observe.readmodel.ProxyStatuses;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.proxies.ProxyStatus;
-import io.quorate.readmodel.ProxyStatuses;
 import io.quorate.service.FleetLookup;
 import java.util.List;
 

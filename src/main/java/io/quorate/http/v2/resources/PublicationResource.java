@@ -5,10 +5,10 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
 import io.quorate.api.v2.MiscDocuments.Published;
 import io.quorate.api.v2.MiscDocuments.PublishedPair;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Publication;
 import java.util.Collection;

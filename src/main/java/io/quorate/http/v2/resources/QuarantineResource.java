@@ -6,6 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.ErrantTransactionDocument;
 import io.quorate.api.v2.QuarantinedDocument;
+import io.quorate.control.act.operations.query.ServerQueries.ScriptPage;
+import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -15,8 +17,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
-import io.quorate.operations.query.ServerQueries.ScriptPage;
-import io.quorate.readmodel.QuarantinedServer;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;

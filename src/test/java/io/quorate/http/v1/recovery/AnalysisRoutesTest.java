@@ -1,18 +1,18 @@
 package io.quorate.http.v1.recovery;
 
-import static io.quorate.readmodel.SampleServers.failedProbe;
-import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.successfulProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.failedProbe;
+import static io.quorate.control.observe.readmodel.SampleServers.primary;
+import static io.quorate.control.observe.readmodel.SampleServers.successfulProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.AnalyzerFixtures;
-import io.quorate.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.control.diagnose.analysis.AnalyzerFixtures;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.TestNode;
 import io.quorate.model.Topology;
-import io.quorate.readmodel.SampleServers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

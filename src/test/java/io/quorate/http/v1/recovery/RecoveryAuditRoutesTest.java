@@ -1,21 +1,21 @@
 package io.quorate.http.v1.recovery;
 
-import static io.quorate.readmodel.SampleServers.key;
-import static io.quorate.readmodel.ViewPublisherFixtures.publishUnanalyzed;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.act.recovery.plan.gate.RecoveryKindRule;
+import io.quorate.control.diagnose.analysis.AnalysisChangelog;
+import io.quorate.control.observe.readmodel.BlockedRecovery;
+import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.http.TestNode;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.BlockedRecovery;
-import io.quorate.readmodel.SampleServers;
-import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

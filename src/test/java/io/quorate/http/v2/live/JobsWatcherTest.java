@@ -1,6 +1,6 @@
 package io.quorate.http.v2.live;
 
-import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.http.SampleJobs;

@@ -1,0 +1,113 @@
+package io.quorate.control.act.jobs.plan;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.jobs.JobCluster;
+import io.quorate.model.jobs.JobRequest;
+import io.quorate.model.jobs.JobStep;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Decides whether a cluster is as a job expects it before the next step. */
+public final class StepCheck {
+
+    /** These say nothing about the servers. */
+    private static final List<FindingCode> ABOUT_JOBS =
+            List.of(FindingCode.JOB_STOPPED, FindingCode.JOB_EXPIRED, FindingCode.JOB_BLOCKED);
+
+    private StepCheck() {}
+
+    /**
+     * The first thing that the job did not expect; empty if the next step may begin.
+     *
+     * @param findings the cluster's findings, worst first, without those that the kind of job expects
+     * @param unconfirmed the servers that did not answer a probe just now
+     */
+    public static Optional<String> surprise(
+            ClusterSnapshot cluster, JobCluster work, List<Finding> findings, Set<InstanceKey> unconfirmed) {
+        JobStep step = work.steps().get(work.nextStep().orElseThrow());
+        // No finding holds up the return of a server, because the cluster may need that server to recover.
+        return changedPrimary(cluster, work, step)
+                .or(() -> findings.stream()
+                        .filter(finding ->
+                                step.effect() != JobStep.Effect.RETURNS_SERVER && isUnexpected(finding, work))
+                        .findFirst()
+                        .map(StepCheck::describe))
+                .or(() -> indispensableServer(cluster, work, step, unconfirmed));
+    }
+
+    /**
+     * Why work that has not begun would stop at the snapshot's time. Leaves out the findings, which speak for
+     * themselves, and the later takeovers, which depend on the first one.
+     */
+    public static Optional<String> forecast(
+            ClusterSnapshot cluster, JobCluster work, JobRequest request, JobPlanner planner) {
+        return surprise(cluster, work, List.of(), Set.of())
+                .or(() -> work.steps().stream()
+                        .flatMap(step -> planner.obstacles(request, cluster, step).stream())
+                        .findFirst())
+                .or(() -> work.firstTakeover()
+                        .flatMap(step -> new TakeoverTargets(cluster)
+                                .refusals(step).stream().findFirst()));
+    }
+
+    /** Such as "replication_lag: db2:3306 lags by 40 s". */
+    public static String describe(Finding finding) {
+        return finding.code() + ": " + finding.message().replaceFirst("\\.$", "");
+    }
+
+    /** The servers that the step takes out of service or keeps there. */
+    public static Set<InstanceKey> serversOutDuring(JobCluster work, JobStep step) {
+        Set<InstanceKey> servers = new TreeSet<>(work.serversOutOfService());
+        if (step.effect() == JobStep.Effect.TAKES_SERVER_OUT) {
+            servers.add(step.server());
+        } else if (step.effect() == JobStep.Effect.RETURNS_SERVER) {
+            servers.remove(step.server());
+        }
+        return servers;
+    }
+
+    private static Optional<String> changedPrimary(ClusterSnapshot cluster, JobCluster work, JobStep step) {
+        InstanceKey primary = cluster.primary().key();
+        boolean mayBePromotedByStep = step.effect() == JobStep.Effect.PROMOTES_SERVER
+                && step.progress().hasBegun()
+                && primary.equals(step.server());
+        return primary.equals(work.expectedPrimary()) || mayBePromotedByStep
+                ? Optional.empty()
+                : Optional.of("the primary is " + primary + ", but the job expects " + work.expectedPrimary()
+                        + "; cancel the job and start a new one");
+    }
+
+    private static boolean isUnexpected(Finding finding, JobCluster work) {
+        if (ABOUT_JOBS.stream().anyMatch(finding::is)) {
+            return false;
+        }
+        Set<InstanceKey> outOfService = work.serversOutOfService();
+        boolean isOutOfService = finding.server().filter(outOfService::contains).isPresent();
+        if (finding.severity() == FindingSeverity.CRITICAL) {
+            // An unreachable intermediate source is critical even if the job itself has taken that server down.
+            return !(isOutOfService && finding.is(FindingCode.SOURCE_UNREACHABLE));
+        }
+        return finding.severity() == FindingSeverity.WARNING
+                && !isOutOfService
+                && !finding.isSilenced()
+                && !work.acceptedFindings().contains(JobCluster.keyOf(finding));
+    }
+
+    private static Optional<String> indispensableServer(
+            ClusterSnapshot cluster, JobCluster work, JobStep step, Set<InstanceKey> unconfirmed) {
+        Set<InstanceKey> out = serversOutDuring(work, step);
+        if (!out.isEmpty() && unconfirmed.contains(cluster.primary().key())) {
+            return Optional.of("the primary " + cluster.primary().key() + " does not answer");
+        }
+        Set<InstanceKey> unavailable = new TreeSet<>(out);
+        unavailable.addAll(unconfirmed);
+        return out.stream()
+                .flatMap(server -> new SpareServerCheck(cluster, server, unavailable).obstacle(step).stream())
+                .findFirst();
+    }
+}

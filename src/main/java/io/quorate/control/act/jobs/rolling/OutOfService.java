@@ -1,0 +1,90 @@
+package io.quorate.control.act.jobs.rolling;
+
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ServerMetadata;
+import io.quorate.control.act.jobs.JobContext;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingRestart;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The tags and downtimes that a job sets. A downtime keeps a server out of the proxies, stops repairs and recoveries of
+ * that server, and ranks it last in a failover. Downtimes of operators and recoveries are never replaced or ended.
+ */
+final class OutOfService {
+
+    private final JobContext context;
+    private final String reason;
+
+    OutOfService(JobContext context) {
+        this.context = context;
+        this.reason = context.job().labelOn(context.work());
+    }
+
+    private ServerMetadata metadata() {
+        return context.services().log().state().metadata();
+    }
+
+    void tag(InstanceKey server) throws StepFailed {
+        if (!taggedServers().contains(server)) {
+            store(new MetadataChange.PutTag(server, PendingRestart.TAG, reason));
+        }
+    }
+
+    List<InstanceKey> taggedServers() {
+        return metadata().tags().entrySet().stream()
+                .filter(tags -> reason.equals(tags.getValue().get(PendingRestart.TAG)))
+                .map(tags -> tags.getKey())
+                .sorted()
+                .toList();
+    }
+
+    void removeTags() {
+        taggedServers().forEach(server -> context.commit(new MetadataChange.DeleteTag(server, PendingRestart.TAG)));
+    }
+
+    /** Begins or extends the job's downtime. It expires by itself if no leader continues the job. */
+    void beginDowntime(InstanceKey server, Duration duration) throws StepFailed {
+        Instant now = context.services().tasks().instant();
+        if (!hasOtherDowntime(server)) {
+            store(new MetadataChange.BeginDowntime(
+                    new Downtime(server, Downtime.JOB_OWNER, reason, now, now.plus(duration))));
+        }
+    }
+
+    boolean hasOtherDowntime(InstanceKey server) {
+        return Optional.ofNullable(metadata().downtimes().get(server))
+                .filter(downtime ->
+                        downtime.isActiveAt(context.services().tasks().instant()) && !isOwn(downtime))
+                .isPresent();
+    }
+
+    List<InstanceKey> downtimedServers() {
+        return metadata().downtimes().values().stream()
+                .filter(this::isOwn)
+                .map(Downtime::key)
+                .sorted()
+                .toList();
+    }
+
+    void endDowntime(InstanceKey server) {
+        if (downtimedServers().contains(server)) {
+            context.commit(new MetadataChange.EndDowntime(server));
+        }
+    }
+
+    private void store(MetadataChange change) throws StepFailed {
+        if (context.commit(change) instanceof Outcome.Refused refused) {
+            throw new StepFailed("the server cannot be taken out of service: " + refused.reason());
+        }
+    }
+
+    private boolean isOwn(Downtime downtime) {
+        return downtime.isSetByJob() && downtime.reason().equals(reason);
+    }
+}

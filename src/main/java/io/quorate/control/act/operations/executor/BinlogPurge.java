@@ -1,0 +1,58 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.plan.BinlogStep;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Purges binary logs and checks the result. Purges nothing if more connections are reading them than the step allows.
+ * Each method returns the reason for a failure, or empty on success.
+ */
+public final class BinlogPurge {
+
+    private BinlogPurge() {}
+
+    public static Optional<String> run(BinaryLogs logs, BinlogStep.PurgeBinaryLogs step) throws ServerException {
+        Optional<String> purgeBlocker = purgeBlocker(logs, step);
+        if (purgeBlocker.isPresent()) {
+            return purgeBlocker;
+        }
+        logs.purgeTo(step.file());
+        return checkPurged(logs, step.file());
+    }
+
+    /**
+     * Checks that the purge took effect. {@code PURGE BINARY LOGS} reports success even when it stops early at a file
+     * that a replica is reading.
+     */
+    private static Optional<String> checkPurged(BinaryLogs logs, String file) throws ServerException {
+        return logs.list().stream()
+                .map(BinaryLogFile::name)
+                .findFirst()
+                .filter(oldest -> !oldest.equals(file))
+                .map(oldest -> "the server did not purge " + oldest
+                        + " and later files: a replica is still reading that file, or the server's settings"
+                        + " prevent the purge; retry shortly");
+    }
+
+    public static Optional<String> purgeBlocker(BinaryLogs logs, BinlogStep.PurgeBinaryLogs step)
+            throws ServerException {
+        List<String> files = logs.list().stream().map(BinaryLogFile::name).toList();
+        if (!files.contains(step.file())) {
+            String range = files.isEmpty() ? "no binary logs" : files.get(0) + " to " + files.get(files.size() - 1);
+            return Optional.of("it has no binary log " + step.file() + "; it has " + range);
+        }
+        if (step.maxReaders().isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> readers = logs.dumpThreadHosts();
+        int knownReplicas = step.maxReaders().getAsInt();
+        return readers.size() <= knownReplicas
+                ? Optional.empty()
+                : Optional.of(readers.size() + " connection(s) are reading its binary log, but it has only "
+                        + knownReplicas + " known replica(s); the readers' hosts: " + readers);
+    }
+}

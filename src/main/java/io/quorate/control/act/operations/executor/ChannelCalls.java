@@ -1,0 +1,59 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.FailingTransaction;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.plan.ChannelStep;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs the channel steps that depend on the server's current state. Each method returns the reason for a failure, or
+ * empty on success.
+ */
+final class ChannelCalls {
+
+    private ChannelCalls() {}
+
+    static Optional<String> skipTransaction(ServerGateway connection, ChannelStep.SkipTransaction step)
+            throws ServerException {
+        Optional<FailingTransaction> transaction = connection.history().failingTransaction(step.channel());
+        return transaction.isEmpty() ? Optional.empty() : skip(connection, step, transaction.get());
+    }
+
+    private static Optional<String> skip(
+            ServerGateway connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
+            throws ServerException {
+        if (transaction.errorNumber() != step.errorNumber()) {
+            return Optional.of("replication now fails with a different error, " + transaction.errorNumber() + ": "
+                    + transaction.message());
+        }
+        if (transaction.gtid().isPresent()) {
+            connection.history().injectEmpty(transaction.gtid().get());
+            return Optional.empty();
+        }
+        if (step.requiresGtid()) {
+            return Optional.of("the server does not report the GTID of the failing transaction, which is needed to"
+                    + " skip it with GTID_MODE = ON; check that performance_schema is on");
+        }
+        connection.history().skipNext(step.channel());
+        return Optional.empty();
+    }
+
+    static Optional<String> renewAccount(ServerGateway connection, ChannelStep.RenewAccount step)
+            throws ServerException {
+        Optional<ReplicationCredentials> credentials =
+                connection.channelSettings().readCredentials(step.channel());
+        if (credentials.isEmpty()) {
+            return Optional.of(
+                    "the replication account cannot be read from the server; check ReplicationCredentialsQuery");
+        }
+        if (step.disablesTls()) {
+            connection.channelSettings().copyOptions(step.channel(), Map.of(ChannelOption.SSL, "0"));
+        }
+        connection.channelSettings().setCredentials(step.channel(), credentials.get());
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets a former primary read-only while commits on it wait for semi-sync acknowledgements that no replica will send.
+ * Setting {@code read_only} would wait for those commits forever. The committing clients must not be told that they
+ * succeeded, because no other server has the transactions. The steps therefore run in this order:
+ *
+ * <ol>
+ *   <li>Start setting {@code read_only}. While that statement waits, no other commit begins.
+ *   <li>Disconnect all clients. In MySQL the commit of a killed connection keeps waiting. In MariaDB it finishes
+ *       together with its commit group, so that connection is killed last.
+ *   <li>Disable semi-sync. The commits finish, and no client receives the result.
+ * </ol>
+ *
+ * <p>Observed with MySQL 9.7 and MariaDB 11.4.
+ */
+public final class ForcedReadOnly {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedReadOnly.class);
+
+    /** Long enough for {@code read_only} to take effect if nothing blocks it. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private final ServerGateway secondConnection;
+    private final Tasks tasks;
+
+    /**
+     * No client is disconnected after this deadline, which is half the statement's time limit. Closer to that limit,
+     * {@code SET read_only} could time out while clients are being disconnected, and the server would accept new
+     * commits again.
+     */
+    private final Deadline deadline;
+
+    private volatile boolean hasStatementEnded;
+
+    private ForcedReadOnly(ServerGateway secondConnection, Tasks tasks, Deadline deadline) {
+        this.secondConnection = secondConnection;
+        this.tasks = tasks;
+        this.deadline = deadline;
+    }
+
+    /**
+     * Returns when the server is read-only.
+     *
+     * @param secondConnection another connection to the server; closed after each use
+     * @param superReadOnly also sets {@code super_read_only}
+     * @param limit how long the statement may wait for locks
+     */
+    public static void set(
+            ServerGateway connection,
+            ServerGateway secondConnection,
+            boolean superReadOnly,
+            Duration limit,
+            Tasks tasks)
+            throws ServerException {
+        ForcedReadOnly forcedReadOnly = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
+        tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);
+        try {
+            connection.setReadOnly(true, superReadOnly, limit);
+        } finally {
+            forcedReadOnly.hasStatementEnded = true;
+        }
+    }
+
+    private void releaseCommits() {
+        try {
+            if (mayReleaseCommits() && secondConnection.clients().isSetReadOnlyPending()) {
+                secondConnection.clients().disconnect();
+                if (mayReleaseCommits()) {
+                    secondConnection.setSemiSyncSource(false);
+                }
+            }
+        } catch (ServerException e) {
+            LOG.debug(
+                    "Failed to kill the sessions that block read_only on {}: {}",
+                    secondConnection.key(),
+                    e.getMessage());
+        } finally {
+            secondConnection.close();
+        }
+        if (mayReleaseCommits()) {
+            tasks.schedule(CHECK_INTERVAL, this::releaseCommits);
+        }
+    }
+
+    private boolean mayReleaseCommits() {
+        return !hasStatementEnded && !deadline.isExpired();
+    }
+}

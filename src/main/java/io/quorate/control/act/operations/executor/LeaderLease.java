@@ -1,0 +1,50 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.ReplicatedLog;
+import java.util.Optional;
+
+/**
+ * A guard that lets this node change servers only while it remains the leader. The lease is taken when an operation or
+ * recovery begins, and ends when leadership changes or is lost.
+ *
+ * @param nodeName this node's name in the replicated log; empty if it was not the leader when the lease was taken
+ */
+public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> nodeName) implements StepGuard {
+
+    public static LeaderLease acquire(ReplicatedLog log) {
+        Leadership leadership = log.leadership();
+        return new LeaderLease(log, leadership.epoch(), leadership.isLeader() ? leadership.leader() : Optional.empty());
+    }
+
+    @Override
+    public Optional<String> rejectionReason() {
+        Leadership leadership = log.leadership();
+        if (leadership.isLeader() && leadership.epoch() == epoch) {
+            return Optional.empty();
+        }
+        if (isAwaitingConfirmation(leadership)) {
+            return Optional.of("a majority has not confirmed this node's leadership");
+        }
+        return Optional.of(leadership
+                .leader()
+                .map(leader -> "leadership has changed, " + leader + " is now the leader")
+                .orElse("this node is not the leader"));
+    }
+
+    /**
+     * Whether this node is waiting for a majority to confirm that it is still the leader. That happens after a pause,
+     * such as a long garbage collection.
+     */
+    @Override
+    public boolean isRejectionTemporary() {
+        return isAwaitingConfirmation(log.leadership());
+    }
+
+    private boolean isAwaitingConfirmation(Leadership leadership) {
+        return !leadership.isLeader()
+                && leadership.epoch() == epoch
+                && nodeName.isPresent()
+                && leadership.leader().equals(nodeName);
+    }
+}

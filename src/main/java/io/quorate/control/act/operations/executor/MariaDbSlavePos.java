@@ -1,0 +1,37 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import java.util.Optional;
+
+/** Derives MariaDB's {@code gtid_slave_pos} from a channel's applied binlog coordinates. */
+final class MariaDbSlavePos {
+
+    private MariaDbSlavePos() {}
+
+    static Optional<String> setFromCoordinates(
+            ServerGateway connection, ServerConnections connections, BinlogStep.SetSlavePosFromCoordinates step)
+            throws ServerException {
+        Optional<BinlogCoordinates> appliedCoordinates = connection
+                .readStatus()
+                .channel(step.channel())
+                .map(ReplicationChannel::executedCoordinates)
+                .filter(coordinates -> !coordinates.isEmpty());
+        if (appliedCoordinates.isEmpty()) {
+            // The channel has never had coordinates, so the existing gtid_slave_pos is the only known position.
+            return Optional.empty();
+        }
+        Optional<MariaDbGtidSet> position =
+                connections.to(step.source()).history().positionAt(appliedCoordinates.get());
+        if (position.isEmpty()) {
+            return Optional.of(step.source() + " has no binary log event at " + appliedCoordinates.get()
+                    + ", so the GTID position is unknown; let the replica apply its relay logs, then retry");
+        }
+        connection.history().setReplicaPosition(position.get());
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,198 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Runs one server's steps in order, and its rollback steps if one fails. Used once. */
+final class ServerStepsRun {
+
+    /**
+     * How long a step waits for a majority to confirm this node's leadership. The value must be longer than the time
+     * after which a leader without a majority steps down. It must be shorter than twice {@code Timeouts.grace}, which
+     * is how long a step may overrun its timeout.
+     */
+    private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
+
+    private final ServerSteps serverSteps;
+    private final Context context;
+    private final Tasks tasks;
+    private final List<StepReport> reports = new ArrayList<>();
+    private final List<StepReport> rollbackReports = new ArrayList<>();
+    private volatile boolean isAbandoned;
+    private volatile boolean isRollbackForbidden;
+
+    /** The collaborators and state shared by the runs on all servers of one plan. */
+    record Context(
+            ServerConnections connections,
+            Tasks tasks,
+            Timeouts timeouts,
+            StepGuard guard,
+            Consumer<StepReport> listener,
+            StepResults results,
+            StepStateStore stateStore,
+            Eraser eraser) {}
+
+    ServerStepsRun(ServerSteps serverSteps, Context context) {
+        this.serverSteps = serverSteps;
+        this.context = context;
+        this.tasks = context.tasks();
+    }
+
+    /** Returns when the steps have ended or the sum of their time limits has passed. Failures are in the report. */
+    ServerStepsReport run() {
+        Duration limit = Stream.concat(serverSteps.steps().stream(), serverSteps.rollback().stream())
+                .map(step -> step.timeout().plus(context.timeouts().grace().multipliedBy(2)))
+                .reduce(Duration.ZERO, Duration::plus);
+        // The steps run on a separate thread, because a call can hang even after the watchdog has closed its
+        // connection.
+        CompletableFuture<ServerStepsReport> pendingReport = tasks.fork(this::runSteps);
+        try {
+            return tasks.await(pendingReport, limit).orElseGet(() -> abandon("the step did not finish"));
+        } catch (CancellationException interrupted) {
+            abandon(interrupted.toString());
+            throw interrupted;
+        } catch (RuntimeException e) {
+            return abandon(e.toString());
+        }
+    }
+
+    private ServerStepsReport runSteps() {
+        boolean hasSucceeded = true;
+        for (Step step : serverSteps.steps()) {
+            hasSucceeded = hasSucceeded && runAndRecord(step, reports);
+        }
+        if (!hasSucceeded && mayRollBack()) {
+            // All rollback steps are attempted even if some fail, because the last step restarts replication.
+            serverSteps.rollback().forEach(step -> runAndRecord(step, rollbackReports));
+        }
+        return report();
+    }
+
+    private boolean runAndRecord(Step step, List<StepReport> target) {
+        if (isAbandoned) {
+            return false;
+        }
+        StepReport report = runStep(step);
+        if (!addUnlessAbandoned(report, target)) {
+            return false;
+        }
+        context.listener().accept(report);
+        return report.outcome().isSuccessful();
+    }
+
+    /** There is nothing to roll back unless a step that changes the server was attempted. */
+    private synchronized boolean mayRollBack() {
+        return !isAbandoned
+                && !isRollbackForbidden
+                && reports.stream().anyMatch(report -> report.step().changesServer())
+                && !reports.get(reports.size() - 1).outcome().isRejectedByGuard();
+    }
+
+    private synchronized boolean addUnlessAbandoned(StepReport report, List<StepReport> target) {
+        if (!isAbandoned) {
+            target.add(report);
+        }
+        return !isAbandoned;
+    }
+
+    /** Reports the current step as failed. If its call returns later, no further step runs. */
+    private synchronized ServerStepsReport abandon(String reason) {
+        isAbandoned = true;
+        boolean hasFailed =
+                reports.stream().anyMatch(report -> !report.outcome().isSuccessful());
+        if (!hasFailed && reports.size() < serverSteps.steps().size()) {
+            Step current = serverSteps.steps().get(reports.size());
+            reports.add(new StepReport(
+                    current, tasks.instant(), Duration.ZERO, new StepOutcome.Failed(reason, current.changesServer())));
+        }
+        return report();
+    }
+
+    private synchronized ServerStepsReport report() {
+        return new ServerStepsReport(serverSteps, reports, rollbackReports);
+    }
+
+    private StepReport runStep(Step step) {
+        Instant startedAt = tasks.instant();
+        Optional<String> rejectionReason = step.changesServer() ? rejectionReason() : Optional.empty();
+        StepOutcome outcome = rejectionReason.isPresent()
+                ? new StepOutcome.RejectedByGuard(rejectionReason.get())
+                : call(step, context.connections().to(step.key()));
+        return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
+    }
+
+    /**
+     * Returns why the guard rejects the next change; empty if the change may run. If the rejection may be temporary,
+     * waits up to {@code LEADERSHIP_CONFIRMATION_TIMEOUT} for it to end, because a half-finished plan is worse than a
+     * late plan.
+     */
+    private Optional<String> rejectionReason() {
+        Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
+        Optional<String> rejectionReason = context.guard().rejectionReason();
+        while (rejectionReason.isPresent() && context.guard().isRejectionTemporary() && !deadline.isExpired()) {
+            tasks.sleep(StepCalls.POLL_INTERVAL);
+            rejectionReason = context.guard().rejectionReason();
+        }
+        return rejectionReason;
+    }
+
+    private StepOutcome call(Step step, ServerGateway connection) {
+        try (StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout())) {
+            watchdogs.watch(step.key(), connection);
+            StepCalls calls = new StepCalls(
+                    connection,
+                    context.connections().withListener(watchdogs::watch),
+                    context,
+                    this::rejectionReason,
+                    () -> isRollbackForbidden = true);
+            return runOrConfirm(step, calls, connection)
+                    .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
+                            ? new StepOutcome.RejectedByGuard(reason)
+                            : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
+                    .orElseGet(StepOutcome::succeeded);
+        } catch (ServerException e) {
+            return new StepOutcome.Failed(
+                    String.valueOf(e.getMessage()), step.changesServer() && mayHaveTakenEffect(e));
+        }
+    }
+
+    private static Optional<String> runOrConfirm(Step step, StepCalls calls, ServerGateway connection)
+            throws ServerException {
+        try {
+            return step.accept(calls).run();
+        } catch (ServerException e) {
+            if (e.isChangeUnconfirmed() && StepEffects.isConfirmed(step, connection)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Whether the statement may have taken effect despite the exception. A MySQL error number proves that the server
+     * rejected the statement, unless the error ended the connection.
+     */
+    private static boolean mayHaveTakenEffect(ServerException e) {
+        if (e.isChangeUnconfirmed()) {
+            return true;
+        }
+        return switch (e.failure().kind()) {
+            case TIMEOUT, REFUSED -> true;
+            case SERVER_ERROR -> e.errorNumber() == 0;
+            case UNKNOWN_HOST, ACCESS_DENIED, TOO_MANY_CONNECTIONS, TLS -> false;
+        };
+    }
+}

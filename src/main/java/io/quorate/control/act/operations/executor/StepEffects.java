@@ -1,0 +1,53 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.MariaDbGtidSet;
+
+/** Reads a server to find out whether a step whose connection broke has taken effect. */
+final class StepEffects {
+
+    private StepEffects() {}
+
+    /**
+     * False if the effect is absent or cannot be read. A server that should become writable is never confirmed here,
+     * because it may have restarted writable, without the settings of the preceding steps.
+     */
+    static boolean isConfirmed(Step step, ServerGateway server) {
+        try {
+            if (step instanceof Step.StopReplication stop) {
+                return server.readStatus()
+                        .channel(stop.channel())
+                        .filter(channel -> isStopped(channel, stop.threads()))
+                        .isPresent();
+            }
+            if (step instanceof Step.ResetReplication reset) {
+                return server.readStatus().channel(reset.channel()).isEmpty();
+            }
+            if (step instanceof Step.SetSemiSync semiSync && semiSync.side() == Step.SetSemiSync.Side.SOURCE) {
+                return server.readStatus().isSemiSyncSource() == semiSync.enabled();
+            }
+            if (step instanceof Step.SetReadOnly fence && fence.readOnly()) {
+                ReplicationStatus status = server.readStatus();
+                return status.isReadOnly() && (status.isSuperReadOnly() || !fence.superReadOnly() || isMariaDb(status));
+            }
+            return false;
+        } catch (ServerException unreadable) {
+            return false;
+        }
+    }
+
+    /** MariaDB has no {@code super_read_only}. */
+    private static boolean isMariaDb(ReplicationStatus status) {
+        return status.executed().filter(MariaDbGtidSet.class::isInstance).isPresent();
+    }
+
+    private static boolean isStopped(ReplicationChannel channel, Step.Threads threads) {
+        return (threads == Step.Threads.SQL || channel.ioThread() == ThreadState.STOPPED)
+                && (threads == Step.Threads.IO || channel.sqlThread() == ThreadState.STOPPED);
+    }
+}

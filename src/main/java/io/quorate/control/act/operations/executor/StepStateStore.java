@@ -1,0 +1,51 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import java.util.Optional;
+
+/** Stores the state that this node, or a later leader, needs to finish or undo a step. Methods may block. */
+public interface StepStateStore {
+
+    /** A store that saves nothing, for plans that do not reset a server's GTID history. */
+    StepStateStore NONE = new StepStateStore() {};
+
+    /**
+     * Durably stores the GTID set that must be restored after the server's binary logs are reset.
+     *
+     * @return why the set could not be stored; empty on success
+     */
+    default Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
+        return Optional.of("this plan has no store for step state");
+    }
+
+    /** The server's GTID set is restored, so the stored copy can be deleted. */
+    default void markGtidsRestored(InstanceKey key) {}
+
+    /**
+     * Durably stores the replica's original {@code replica_net_timeout}. Returns false if that failed; the caller must
+     * not lower the timeout then.
+     */
+    default boolean storeNetTimeout(InstanceKey replica, long seconds) {
+        return false;
+    }
+
+    default void markNetTimeoutRestored(InstanceKey replica) {}
+
+    /**
+     * Durably records that the replica is about to skip a transaction. No probe may have seen the error yet.
+     *
+     * @return why that could not be recorded; empty on success
+     */
+    default Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
+        return Optional.empty();
+    }
+
+    /** Records that coordinates in the binary logs of two servers are equivalent. */
+    default void recordEquivalence(
+            InstanceKey firstServer,
+            BinlogCoordinates firstCoordinates,
+            InstanceKey secondServer,
+            BinlogCoordinates secondCoordinates) {}
+}

@@ -1,0 +1,55 @@
+package io.quorate.control.act.operations.plan.erase;
+
+import io.quorate.base.text.ShellWord;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts.Failure;
+import io.quorate.model.RecoveryRecord;
+import java.util.Optional;
+
+/** The further checks of the {@link ErasureGate} for a copy that no operator has requested. */
+record AutomaticErasureRules(Erasure erasure, ErasureFacts facts) {
+
+    Optional<Refusal> checkIsFailedServer() {
+        if (!erasure.needsProofOfFailure()) {
+            return Optional.empty();
+        }
+        Failure failure = facts.failure().orElse(null);
+        if (failure == null || failure.failedServer().isEmpty()) {
+            return refuse("there is no record of the server that a recovery left behind at " + erasure.server());
+        }
+        if (!failure.recovery().failure().key().equals(erasure.server())) {
+            return refuse(
+                    erasure.server() + " is not the server that failed, and only that one is erased automatically");
+        }
+        if (!failure.failedServer().get().isSameServer(facts.server())) {
+            return refuse("the server at " + erasure.server() + " is not the one that failed");
+        }
+        return failure.sharesHistory()
+                ? Optional.empty()
+                : refuse("no transaction proves that " + erasure.server() + " belongs to the cluster");
+    }
+
+    /** After an unsuccessful recovery, the servers that it left behind may hold acknowledged commits. */
+    Optional<Refusal> checkRecoverySucceeded() {
+        RecoveryRecord recovery = facts.failure().map(Failure::recovery).orElse(null);
+        if (recovery == null) {
+            return Optional.empty();
+        }
+        if (recovery.result().filter(RecoveryRecord.Result::isSuccessful).isEmpty()) {
+            return refuse("recovery " + recovery.id() + " was unsuccessful, so " + erasure.server()
+                    + " may hold commits that the cluster needs");
+        }
+        return recovery.hasPendingHooks()
+                ? Optional.of(Refusal.of(
+                        RefusalCode.RECOVERY_RUNNING, "the hooks of recovery " + recovery.id() + " may still fail it"))
+                : Optional.empty();
+    }
+
+    private Optional<Refusal> refuse(String reason) {
+        return Optional.of(new Refusal(
+                RefusalCode.WRONG_STATE,
+                reason,
+                "check the server; if its data may go, run rebuild " + ShellWord.of(erasure.server()) + " --erase"));
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.control.act.operations.plan.erase;
+
+import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.control.act.operations.plan.CloneStep;
+import io.quorate.control.act.operations.plan.DestructiveStep;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.Provisioning;
+import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
+import io.quorate.model.InstanceKey;
+import java.util.Optional;
+
+/** The destructive step of a plan, and the request that it belongs to. */
+public record Erasure(Operation operation, DestructiveStep step) {
+
+    /** Empty if the plan deletes nothing. */
+    public static Optional<Erasure> in(Operation operation, Plan plan) {
+        return plan.steps().stream()
+                .filter(DestructiveStep.class::isInstance)
+                .map(step -> new Erasure(operation, (DestructiveStep) step))
+                .reduce((first, second) -> {
+                    throw new IllegalArgumentException("a plan may have only one destructive step");
+                });
+    }
+
+    public InstanceKey server() {
+        return step.key();
+    }
+
+    /** Present if all data is replaced. Otherwise only binary logs are deleted. */
+    public Optional<Provisioning> copy() {
+        return step instanceof CloneStep.ReplaceData ? Optional.of((Provisioning) operation) : Optional.empty();
+    }
+
+    public Optional<InstanceKey> donor() {
+        return step instanceof CloneStep.ReplaceData replace ? Optional.of(replace.donor()) : Optional.empty();
+    }
+
+    public boolean usesHooks() {
+        return step instanceof CloneStep.RunCopyHooks;
+    }
+
+    /** A purge keeps the data, the GTID set and the newest binary logs, so the server stays in use. */
+    public boolean isPurge() {
+        return step instanceof BinlogStep.PurgeBinaryLogs;
+    }
+
+    /** The record of the interrupted copy that this one starts again. */
+    public Optional<PendingCopy> earlierAttempt() {
+        return operation instanceof RepeatCopy repeat ? Optional.of(repeat.copy()) : Optional.empty();
+    }
+
+    /** Whether the cluster's policy starts a new copy, which no operator has seen. */
+    public boolean needsProofOfFailure() {
+        return options().filter(CopyOptions::isAutomatic).isPresent()
+                && earlierAttempt().isEmpty();
+    }
+
+    /** Whether the request is only for a server without databases. */
+    public boolean needsEmptyServer() {
+        return options().filter(options -> !options.mayErase()).isPresent();
+    }
+
+    /** A reset of the binary logs keeps the rows, and asking for it discards the errant transactions. */
+    public boolean needsExport() {
+        return options().filter(options -> !options.isExportOptional()).isPresent();
+    }
+
+    private Optional<CopyOptions> options() {
+        return copy().map(Provisioning::options);
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.control.act.operations.plan.erase;
+
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One reading of everything that the {@link ErasureGate} judges.
+ *
+ * @param context has new probes of the server, its source and its donor
+ * @param source the server's future source; for a reset of binary logs, its present source; empty for a purge
+ * @param databases the server's own databases; empty if they cannot be listed, or if only binary logs are deleted
+ * @param binlogReaders the host of each connection that reads the server's binary logs
+ * @param recipients the servers that are receiving a copy of this one
+ * @param failure present if an automatic copy is about to start and a recovery has left the server behind
+ * @param canExport whether {@code ErrantTransactionsDirectory} is set
+ */
+public record ErasureFacts(
+        PlanContext context,
+        Instance server,
+        Optional<Instance> source,
+        Optional<List<String>> databases,
+        List<String> binlogReaders,
+        List<InstanceKey> recipients,
+        Optional<Failure> failure,
+        boolean canExport) {
+
+    /**
+     * @param failedServer the server that had this address when the recovery began; empty if that is not recorded
+     * @param sharesHistory whether the server and the source provably have a transaction in common
+     */
+    public record Failure(RecoveryRecord recovery, Optional<LastKnownServer> failedServer, boolean sharesHistory) {}
+
+    Member member() {
+        return context.member(server.key()).orElseThrow();
+    }
+}

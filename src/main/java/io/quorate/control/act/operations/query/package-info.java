@@ -1,0 +1,5 @@
+/** Read-only queries that operators send to servers. */
+@NullMarked
+package io.quorate.control.act.operations.query;
+
+import org.jspecify.annotations.NullMarked;

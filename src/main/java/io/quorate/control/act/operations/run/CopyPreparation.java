@@ -1,0 +1,173 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.erase.ErasureGate;
+import io.quorate.control.act.operations.plan.provision.ErasePermit;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.control.act.operations.plan.provision.Provisioning;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The work of a {@link Provisioning} that precedes its plan, and the call of the copy hooks. Methods block. */
+record CopyPreparation(
+        Provisioning operation,
+        ErasureGate gate,
+        String principal,
+        OperationServices services,
+        ServerConnections connections,
+        CopyTracker tracker) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopyPreparation.class);
+
+    private boolean usesHooks() {
+        return gate.erasure().usesHooks();
+    }
+
+    private InstanceKey donor() {
+        return gate.erasure().donor().orElseThrow();
+    }
+
+    private Topology topology() {
+        return gate.planned().context().topology();
+    }
+
+    private Optional<PendingCopy> earlierAttempt() {
+        return gate.erasure().earlierAttempt();
+    }
+
+    Optional<Refusal> checkHooks() {
+        return usesHooks() && !services.copyHooks().areConfigured(operation)
+                ? Optional.of(new Refusal(
+                        RefusalCode.CANNOT_REPLICATE,
+                        operation.server() + " has no clone plugin, and no hook is configured to copy the data",
+                        "set CopyProcesses"))
+                : Optional.empty();
+    }
+
+    /** Prepares the server, exports its errant transactions and records the copy. Returns why the copy must not start. */
+    Optional<Refusal> run(UniqueTransactionExport export) {
+        String baseline;
+        try {
+            baseline = usesHooks() ? transactionsToCopy() : prepareClone();
+        } catch (ServerException e) {
+            return Optional.of(refusal(e));
+        }
+        // Once an earlier attempt has replaced the data, only that attempt's export is of any use.
+        boolean hasOriginalData = gate.permit()
+                .filter(permit -> permit.hasGtidsOf(gate.planned().server()))
+                .isPresent();
+        return (hasOriginalData ? export.run() : Checked.of(""))
+                .check(location -> tracker.begin(record(baseline, location)))
+                .refusal();
+    }
+
+    /** The hooks may find that an earlier attempt has finished the copy, which is then older than the donor's data. */
+    private String transactionsToCopy() throws ServerException {
+        return earlierAttempt().isPresent()
+                ? earlierAttempt().get().baseline()
+                : connections
+                        .to(donor())
+                        .readStatus()
+                        .executed()
+                        .map(GtidSet::toLine)
+                        .orElse("");
+    }
+
+    /** Returns the start time of the server's previous clone, which is visible only while the plugin is installed. */
+    private String prepareClone() throws ServerException {
+        ServerGateway server = connections.to(operation.server());
+        server.cloning().prepareRecipient();
+        if (operation.options().maxBandwidth() > 0) {
+            server.cloning().limitBandwidth(operation.options().maxBandwidth());
+        }
+        if (hasSemiSyncPlugins(donor()) && !hasSemiSyncPlugins(operation.server())) {
+            loadSemiSyncPlugins(server);
+        }
+        return server.cloning().status().map(Cloning.CloneStatus::beginTime).orElse("");
+    }
+
+    private boolean hasSemiSyncPlugins(InstanceKey server) {
+        return topology()
+                .member(server)
+                .flatMap(Member::instance)
+                .filter(instance -> instance.semiSync().isAvailable())
+                .isPresent();
+    }
+
+    /** Only early versions of the clone plugin need this. They refuse the clone before they delete anything. */
+    private static void loadSemiSyncPlugins(ServerGateway server) {
+        try {
+            server.loadSemiSyncPlugins();
+        } catch (ServerException e) {
+            LOG.info("Cloning to {} without the donor's semi-sync plugins: {}", server.key(), e.getMessage());
+        }
+    }
+
+    private PendingCopy record(String baseline, String export) {
+        Optional<PendingCopy> earlier = earlierAttempt();
+        return new PendingCopy(
+                earlier.map(PendingCopy::request).orElseGet(this::newRequest),
+                donor(),
+                earlier.map(copy -> copy.attempt() + 1).orElse(1),
+                baseline,
+                export.isEmpty() ? earlier.map(PendingCopy::export).orElse("") : export,
+                usesHooks() ? Phase.HOOKS : Phase.CLONING,
+                0,
+                "");
+    }
+
+    private PendingCopy.Request newRequest() {
+        RandomGenerator random = services.tasks().random();
+        return new PendingCopy.Request(
+                new UUID(random.nextLong(), random.nextLong()).toString(),
+                services.tasks().instant(),
+                operation.below(),
+                topology().sourceOf(operation.below()).isEmpty(),
+                operation.options(),
+                gate.permit(),
+                gate.source(),
+                principal);
+    }
+
+    /** Returns why the server must not be attached. */
+    Optional<String> runHooks(Instance target) throws ServerException {
+        PendingCopy copy = tracker.current().orElseThrow();
+        Optional<String> failure = services.copyHooks()
+                .run(operation, ErasePermit.of(target), donor(), copy.request().id());
+        if (failure.isPresent()) {
+            return Optional.of("the server's data may be incomplete: " + failure.get());
+        }
+        ServerGateway server = connections.to(operation.server());
+        server.close();
+        return server.readStatus()
+                        .executed()
+                        .filter(copy::hasDonorsTransactions)
+                        .isPresent()
+                ? Optional.empty()
+                : Optional.of("the hooks succeeded, but the server lacks transactions of " + donor()
+                        + "; a hook must restore the data and its GTID position");
+    }
+
+    /** Only the refusal for an unreachable server is retried automatically. */
+    private Refusal refusal(ServerException e) {
+        return new Refusal(
+                e.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,
+                operation.server() + " cannot be prepared for the copy: " + e.getMessage(),
+                "nothing was deleted; check that server and the privileges of the topology account, then retry");
+    }
+}

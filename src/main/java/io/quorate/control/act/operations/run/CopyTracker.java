@@ -1,0 +1,371 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.Cloning.CloneStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.plan.CloneStep;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.control.act.operations.plan.provision.ResumedCopy;
+import io.quorate.control.act.operations.plan.provision.ResumedCopy.AttachAfterCopy;
+import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
+import io.quorate.model.IncompleteData;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps the {@link PendingCopy} of one operation's server up to date. The record is changed only while the operation
+ * holds the server's lock and its node leads. Whatever is not recorded by then is left to the reconciler. Thread-safe.
+ */
+final class CopyTracker {
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+    /** An older request erases nothing, because the server may have been put to another use since. */
+    private static final Duration CONFIRMATION_PERIOD = Duration.ofDays(3);
+
+    /** A resumed copy that is refused with another code has failed. */
+    private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
+            RefusalCode.UNREACHABLE,
+            RefusalCode.UNKNOWN_SERVER,
+            RefusalCode.NO_SUITABLE_SERVER,
+            RefusalCode.TOPOLOGY_CHANGED,
+            RefusalCode.NOT_LEADER);
+
+    private final Operation operation;
+    private final OperationServices services;
+    private final StepGuard ownership;
+
+    private volatile Optional<PendingCopy> current = Optional.empty();
+
+    /** Whether an earlier copy may have deleted the server's data. */
+    private volatile boolean hadRecord;
+
+    /** Present once the gate's last check has refused this attempt, which has therefore deleted nothing. */
+    private volatile Optional<Refusal> erasureRefusal = Optional.empty();
+
+    private boolean isStopped;
+
+    CopyTracker(Operation operation, OperationServices services, StepGuard ownership) {
+        this.operation = operation;
+        this.services = services;
+        this.ownership = ownership;
+    }
+
+    /** Empty unless this operation has begun or resumed a copy. */
+    Optional<PendingCopy> current() {
+        return current;
+    }
+
+    private InstanceKey server() {
+        return operation.rejoiningServer().orElseThrow();
+    }
+
+    private InstanceKey source() {
+        return operation.namedServers().get(1);
+    }
+
+    private Map<String, String> storedTags() {
+        return services.log().state().metadata().tags().getOrDefault(server(), new TreeMap<>());
+    }
+
+    /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
+    Optional<Refusal> begin(PendingCopy copy) {
+        hadRecord = storedTags().containsKey(PendingCopy.TAG);
+        Optional<String> failure = ownership.rejectionReason().or(() -> await(put(PendingCopy.TAG, copy)));
+        if (failure.isPresent()) {
+            return Optional.of(Refusal.of(RefusalCode.NOT_LEADER, "the copy cannot be recorded: " + failure.get()));
+        }
+        current = Optional.of(copy);
+        if (copy.phase() == Phase.CLONING) {
+            services.tasks().schedule(PROGRESS_INTERVAL, this::pollClone);
+        }
+        return Optional.empty();
+    }
+
+    /** Refuses to resume a copy whose record has changed, or to attach a server whose copy is not complete. Blocks. */
+    Optional<Refusal> checkResumption() {
+        if (!(operation instanceof ResumedCopy resumed)) {
+            return Optional.empty();
+        }
+        PendingCopy copy = resumed.copy();
+        if (!PendingCopy.inTags(storedTags()).equals(Optional.of(copy))) {
+            return Optional.of(Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "the state of the copy has just changed"));
+        }
+        hadRecord = true;
+        current = Optional.of(copy);
+        Optional<String> objection = operation instanceof RepeatCopy ? objectionToRepeating(copy) : Optional.empty();
+        if (objection.isPresent()) {
+            finish(copy.withError(Phase.FAILED, objection.get()));
+            return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, objection.get()));
+        }
+        if (!(operation instanceof AttachAfterCopy)) {
+            return Optional.empty();
+        }
+        PendingCopy observed = copy.phase() == Phase.ATTACHING ? observeRecipient(copy) : observeClone(copy);
+        if (observed.phase() == Phase.ATTACHING) {
+            update(observed);
+            return Optional.empty();
+        }
+        finish(observed);
+        return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, observed.describe(server())));
+    }
+
+    private Optional<String> objectionToRepeating(PendingCopy copy) {
+        if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
+            return Optional.of("the copy was interrupted or failed " + copy.attempt() + " times");
+        }
+        Optional<String> denial =
+                services.rights().denialOnClusterOf(copy.request().principal(), source());
+        if (denial.isPresent()) {
+            return Optional.of("the copy is not started again, because " + denial.get());
+        }
+        return services.tasks().instant().isAfter(copy.request().startedAt().plus(CONFIRMATION_PERIOD))
+                ? Optional.of("the copy was requested more than " + CONFIRMATION_PERIOD.toDays() + " days ago")
+                : Optional.empty();
+    }
+
+    /** The record that matches the server's clone status. Blocks. */
+    private PendingCopy observeClone(PendingCopy copy) {
+        try (ServerGateway gateway = services.gateways().forOperations(server())) {
+            Optional<CloneStatus> status = gateway.cloning()
+                    .status()
+                    .filter(clone -> !clone.beginTime().equals(copy.baseline()));
+            boolean isRunning = status.filter(clone -> clone.state() == CloneStatus.State.RUNNING)
+                    .isPresent();
+            if (!isRunning && isAnotherServer(copy, gateway.probe())) {
+                return replaced(copy);
+            }
+            if (status.isEmpty()) {
+                return copy.with(Phase.RETRYING, 0);
+            }
+            return switch (status.get().state()) {
+                case RUNNING -> copy.with(Phase.CLONING, gateway.cloning().percentCopied());
+                case DONE -> copy.with(Phase.ATTACHING, 100);
+                case FAILED ->
+                    afterFailedCopy(copy, "the clone failed: " + status.get().error());
+            };
+        } catch (ServerException e) {
+            return copy.with(Phase.RESTARTING, copy.percent());
+        }
+    }
+
+    /** The record of a complete copy, unless another server has taken the recipient's address. Blocks. */
+    private PendingCopy observeRecipient(PendingCopy copy) {
+        try (ServerGateway gateway = services.gateways().forOperations(server())) {
+            return isAnotherServer(copy, gateway.probe()) ? replaced(copy) : copy;
+        } catch (ServerException e) {
+            // The planner refuses an unreachable server.
+            return copy;
+        }
+    }
+
+    /** A clone keeps the recipient's UUID. Hooks may change it, and have made the copy if its baseline is there. */
+    private static boolean isAnotherServer(PendingCopy copy, Instance server) {
+        return copy.request()
+                .permit()
+                .filter(permit -> server.version().hasClonePlugin()
+                        ? !permit.isFor(server)
+                        : permit.serverId() != server.serverId()
+                                || server.gtid()
+                                        .executed()
+                                        .filter(copy::hasDonorsTransactions)
+                                        .isEmpty())
+                .isPresent();
+    }
+
+    /** The tag stays, because the recipient may return to its address with incomplete data. */
+    private static PendingCopy replaced(PendingCopy copy) {
+        return copy.withError(Phase.FAILED, "another server now answers at the recipient's address");
+    }
+
+    /** No operator is waiting for an automatic rebuild, so it is tried again. */
+    private static PendingCopy afterFailedCopy(PendingCopy copy, String reason) {
+        boolean retries = copy.request().options().isAutomatic() && copy.attempt() < PendingCopy.MAX_ATTEMPTS;
+        return copy.withError(retries ? Phase.RETRYING : Phase.FAILED, reason);
+    }
+
+    /** Records only progress. The plan's step decides how the clone ended. */
+    private void pollClone() {
+        PendingCopy observed = observeClone(current.orElseThrow());
+        synchronized (this) {
+            if (isStopped || !isCloning(current.orElseThrow())) {
+                return;
+            }
+            if (isCloning(observed)) {
+                update(observed);
+            }
+        }
+        services.tasks().schedule(PROGRESS_INTERVAL, this::pollClone);
+    }
+
+    private static boolean isCloning(PendingCopy copy) {
+        return copy.phase() == Phase.CLONING || copy.phase() == Phase.RESTARTING;
+    }
+
+    void onErasureRefused(Refusal refusal) {
+        erasureRefusal = Optional.of(refusal);
+    }
+
+    /** Does not block. */
+    void onStep(StepReport step) {
+        if (step.step() instanceof CloneStep.ReplaceData && step.outcome().isSuccessful()) {
+            current.ifPresent(copy -> update(copy.with(Phase.ATTACHING, 100)));
+        }
+    }
+
+    /** Does not wait for the commit. */
+    private synchronized void update(PendingCopy copy) {
+        if (!isStopped && !current.equals(Optional.of(copy))) {
+            current = Optional.of(copy);
+            if (mayWrite(copy)) {
+                put(PendingCopy.TAG, copy);
+            }
+        }
+    }
+
+    /** An operator may have removed the tag to give the copy up. */
+    private boolean mayWrite(PendingCopy copy) {
+        return ownership.rejectionReason().isEmpty()
+                && PendingCopy.inTags(storedTags())
+                        .filter(stored -> stored.request().equals(copy.request()))
+                        .isPresent();
+    }
+
+    synchronized void stop() {
+        isStopped = true;
+    }
+
+    /** Must be called before the lock is released. Blocks. */
+    void recordOutcome(OperationReport report) {
+        stop();
+        if (current.isEmpty()) {
+            // A successful rejoin is the operator's decision that the server's data is complete.
+            if (report instanceof OperationReport.FinishedRun run
+                    && run.isDone()
+                    && operation.rejoiningServer().isPresent()
+                    && storedTags().containsKey(PendingCopy.TAG)) {
+                removeRecord();
+            }
+        } else if (report instanceof OperationReport.FinishedRun run) {
+            recordRun(current.get(), run);
+        } else if (report instanceof OperationReport.Refused refused
+                && !TEMPORARY_REFUSALS.contains(refused.refusal().code())) {
+            finish(current.get().withError(Phase.FAILED, refused.refusal().message()));
+        }
+    }
+
+    private void recordRun(PendingCopy copy, OperationReport.FinishedRun run) {
+        Optional<StepReport> failure = run.report().failures().stream()
+                .flatMap(server -> server.failure().stream())
+                .findFirst();
+        String reason = failure.map(StepReport::describe).orElse("");
+        if (run.isDone()) {
+            if (mayWrite(copy)
+                    && inheritDoubt(copy)
+                    && await(put(PendingCopy.FINISHED_TAG, copy.with(Phase.DONE, 100)))
+                            .isEmpty()) {
+                removeRecord();
+            }
+        } else if (run.report().guardRejection().isPresent()) {
+            finish(copy);
+        } else if (erasureRefusal.isPresent()) {
+            recordRefusedErasure(copy, erasureRefusal.get());
+        } else if (copy.phase() == Phase.ATTACHING) {
+            finish(afterFailedAttachment(copy, reason));
+        } else if (failure.filter(step -> step.step() instanceof CloneStep.CloneInstance)
+                .isPresent()) {
+            recordFailedClone(copy, reason);
+        } else if (failure.filter(step -> step.step() instanceof CloneStep.RunCopyHooks)
+                .isPresent()) {
+            finish(afterFailedCopy(copy, reason));
+        } else {
+            recordFailureBeforeDeletion(copy, reason);
+        }
+    }
+
+    /** Returns false if there is a doubt that could not be recorded. */
+    private boolean inheritDoubt(PendingCopy copy) {
+        CopyDoubts doubts = new CopyDoubts(services);
+        return doubts.of(copy, source())
+                .flatMap(doubt -> await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt))))
+                .or(() -> doubts.dataErrorChange(copy.donor(), server()).flatMap(change -> await(propose(change))))
+                .isEmpty();
+    }
+
+    /** A permit that has lapsed is never used again. */
+    private void recordRefusedErasure(PendingCopy copy, Refusal refusal) {
+        if (hadRecord && !TEMPORARY_REFUSALS.contains(refusal.code())) {
+            finish(copy.withError(Phase.FAILED, refusal.message()));
+        } else {
+            recordFailureBeforeDeletion(copy, refusal.message());
+        }
+    }
+
+    /** The source may just have failed, so the reconciler tries again. */
+    private PendingCopy afterFailedAttachment(PendingCopy copy, String reason) {
+        PendingCopy next = operation instanceof AttachAfterCopy ? copy.nextAttempt() : copy;
+        return next.withError(next.attempt() < PendingCopy.MAX_ATTEMPTS ? Phase.ATTACHING : Phase.FAILED, reason);
+    }
+
+    /** The step also fails if the server is started late, in which case the reconciler attaches the server. */
+    private void recordFailedClone(PendingCopy copy, String reason) {
+        PendingCopy observed = observeClone(copy);
+        if (observed.phase() == Phase.RETRYING && observed.error().isEmpty()) {
+            recordFailureBeforeDeletion(copy, reason);
+        } else {
+            finish(observed.withError(observed.phase(), reason));
+        }
+    }
+
+    private void recordFailureBeforeDeletion(PendingCopy copy, String reason) {
+        if (hadRecord) {
+            finish(afterFailedCopy(copy, reason));
+        } else if (mayWrite(copy)) {
+            removeRecord();
+        }
+    }
+
+    /** Stores this operation's last word on the copy. Blocks. */
+    private void finish(PendingCopy copy) {
+        stop();
+        if (mayWrite(copy)) {
+            await(put(PendingCopy.TAG, copy));
+        }
+    }
+
+    private void removeRecord() {
+        await(propose(new MetadataChange.DeleteTag(server(), PendingCopy.TAG)));
+    }
+
+    private CompletionStage<Optional<String>> put(String tag, PendingCopy copy) {
+        return propose(new MetadataChange.PutTag(server(), tag, copy.toTag()));
+    }
+
+    /** Completes with the reason for a failure. */
+    private CompletionStage<Optional<String>> propose(Change change) {
+        return services.log()
+                .propose(change)
+                .handle((outcome, failure) -> failure == null
+                        ? outcome.<Optional<String>>fold(id -> Optional.empty(), Optional::of)
+                        : Optional.of(String.valueOf(failure.getMessage())));
+    }
+
+    private Optional<String> await(CompletionStage<Optional<String>> proposal) {
+        return services.tasks().await(proposal);
+    }
+}

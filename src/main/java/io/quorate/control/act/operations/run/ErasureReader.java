@@ -1,0 +1,123 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.erase.Erasure;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts.Failure;
+import io.quorate.control.act.operations.plan.move.Compatibility;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.Provisioning;
+import io.quorate.model.ClusterScope;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Reads the facts for the erasure gate from the servers and the replicated state. Blocks.
+ *
+ * @param contextOf wraps a topology that has just been probed
+ */
+record ErasureReader(
+        Erasure erasure,
+        OperationServices services,
+        ServerConnections connections,
+        Function<Topology, PlanContext> contextOf) {
+
+    /** @param earlier the operation's previous reading, if there is one */
+    Checked<ErasureFacts> read(Optional<ErasureFacts> earlier) {
+        Topology known = Compatibility.merge(
+                ClusterScope.clustersOf(erasure.operation().namedServers(), services.view()::clusterOf));
+        Optional<InstanceKey> source = erasure.copy()
+                .map(Provisioning::below)
+                .or(() -> known.sourceOf(erasure.server()).map(Member::key).filter(key -> !erasure.isPurge()));
+        PlanContext context = contextOf.apply(probe(known, source));
+        return context.requireReachable(erasure.server())
+                .then(server -> source.map(key -> context.requireReachable(key).map(Optional::of))
+                        .orElseGet(() -> Checked.of(Optional.empty()))
+                        .then(sourceServer -> query(context, server, sourceServer, earlier)));
+    }
+
+    /** A replica is probed before its source, so that a transaction that has just been replicated does not look errant. */
+    private Topology probe(Topology known, Optional<InstanceKey> source) {
+        TopologyProbe probe = new TopologyProbe(connections, services.tasks());
+        Topology topology = probe.refresh(known, List.of(erasure.server()));
+        if (source.isEmpty()) {
+            return topology;
+        }
+        Set<InstanceKey> others = new TreeSet<>();
+        topology.member(erasure.server())
+                .flatMap(Member::instance)
+                .ifPresent(server -> others.addAll(server.replicas()));
+        topology.replicasOf(erasure.server()).forEach(replica -> others.add(replica.key()));
+        if (erasure.donor().isPresent()) {
+            others.add(erasure.donor().get());
+            topology.replicasOf(erasure.donor().get()).forEach(replica -> others.add(replica.key()));
+        }
+        others.removeAll(List.of(erasure.server(), source.get()));
+        return probe.refresh(probe.refresh(topology, others), List.of(source.get()));
+    }
+
+    private Checked<ErasureFacts> query(
+            PlanContext context, Instance server, Optional<Instance> source, Optional<ErasureFacts> earlier) {
+        ServerGateway gateway = connections.to(erasure.server());
+        try {
+            Optional<Failure> failure =
+                    erasure.needsProofOfFailure() ? failure(server, source.orElseThrow(), earlier) : Optional.empty();
+            return Checked.of(new ErasureFacts(
+                    context,
+                    server,
+                    source,
+                    erasure.copy().isPresent() ? gateway.cloning().userDatabases() : Optional.empty(),
+                    erasure.isPurge() ? List.of() : gateway.binaryLogs().dumpThreadHosts(),
+                    recipients(),
+                    failure,
+                    !services.exportDirectory().get().isEmpty()));
+        } catch (ServerException e) {
+            return Checked.refused(new Refusal(
+                    e.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,
+                    "what " + erasure.server() + " holds cannot be read: " + e.getMessage(),
+                    "check that server and the privileges of the topology account, then retry"));
+        }
+    }
+
+    private List<InstanceKey> recipients() {
+        return services.log().state().metadata().tags().entrySet().stream()
+                .filter(tags -> PendingCopy.inTags(tags.getValue())
+                        .filter(copy -> copy.isTransferring() && copy.donor().equals(erasure.server()))
+                        .isPresent())
+                .map(tags -> tags.getKey())
+                .toList();
+    }
+
+    /** The history is compared only once, because that can be slow. The permit shows that the server is the same later. */
+    private Optional<Failure> failure(Instance server, Instance source, Optional<ErasureFacts> earlier)
+            throws ServerException {
+        Optional<Failure> earlierFailure = earlier.flatMap(ErasureFacts::failure);
+        boolean sharesHistory = earlierFailure.isPresent()
+                ? earlierFailure.get().sharesHistory()
+                : new SharedHistory(connections).existsBetween(server, source);
+        RecoveryHistory history = services.log().state().recoveries();
+        return history.serverStatuses()
+                .of(erasure.server())
+                .filter(status -> status.isLeftBehind() && status.primary().equals(source.key()))
+                .flatMap(status -> history.recovery(status.recoveryUid()))
+                .map(recovery -> new Failure(
+                        recovery,
+                        Optional.ofNullable(
+                                services.log().state().fleet().lastKnown().get(erasure.server())),
+                        sharesHistory));
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.Eraser;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts;
+import io.quorate.control.act.operations.plan.erase.ErasureGate;
+import io.quorate.control.act.operations.plan.erase.ErasurePreview;
+import io.quorate.model.Instance;
+import java.util.Optional;
+
+/**
+ * Takes the destructive step of one operation through the {@link ErasureGate}: the first check, the export, the record of
+ * a copy, and the last check. Methods block.
+ */
+final class ErasureRun implements Eraser {
+
+    private final ErasureReader reader;
+    private final ErasureGate gate;
+    private final CopyTracker tracker;
+    private final Optional<CopyPreparation> copy;
+
+    private ErasureRun(ErasureReader reader, ErasureGate gate, CopyTracker tracker, String principal) {
+        this.reader = reader;
+        this.gate = gate;
+        this.tracker = tracker;
+        this.copy = gate.erasure()
+                .copy()
+                .map(operation -> new CopyPreparation(
+                        operation, gate, principal, reader.services(), reader.connections(), tracker));
+    }
+
+    /** Makes the first check. Changes nothing, so it also runs in a dry run. */
+    static Checked<ErasureRun> plan(ErasureReader reader, CopyTracker tracker, String principal) {
+        return reader.read(Optional.empty())
+                .map(facts -> new ErasureRun(reader, new ErasureGate(reader.erasure(), facts), tracker, principal))
+                .check(run -> run.copy.flatMap(CopyPreparation::checkHooks))
+                .check(run -> run.gate.checkPlan());
+    }
+
+    ErasurePreview preview() {
+        return new ErasurePreview(gate.erasure(), gate.planned());
+    }
+
+    /** Exports what only the server has, and records a copy. Returns why the plan must not start. */
+    Optional<Refusal> prepare() {
+        UniqueTransactionExport export =
+                new UniqueTransactionExport(gate.erasure(), gate.planned(), reader.services(), reader.connections());
+        return copy.isPresent() ? copy.get().run(export) : export.run().refusal();
+    }
+
+    @Override
+    public Checked<Instance> admit() {
+        Checked<ErasureFacts> facts = reader.read(Optional.of(gate.planned())).check(gate::checkBeforeErasing);
+        facts.refusal().ifPresent(tracker::onErasureRefused);
+        return facts.map(ErasureFacts::server);
+    }
+
+    @Override
+    public Optional<String> runCopyHooks(Instance server) throws ServerException {
+        return copy.orElseThrow().runHooks(server);
+    }
+}

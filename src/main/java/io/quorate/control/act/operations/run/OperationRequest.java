@@ -1,0 +1,37 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.model.users.Principal;
+import java.util.Optional;
+
+/**
+ * A request to run or preview an operation.
+ *
+ * @param owner the user to record as the owner of the server locks; empty if unknown
+ * @param planId the plan ID from an earlier preview; the operation is refused if its plan has changed since
+ * @param requestId requests with the same ID run only once
+ * @param principal who ordered the operation, as {@link Principal#toText} writes it, or {@link Principal#QUORATE}
+ */
+public record OperationRequest(
+        Operation operation,
+        String owner,
+        boolean isDryRun,
+        Optional<String> planId,
+        Optional<String> requestId,
+        String principal) {
+
+    /** A request that Quorate makes itself. */
+    public OperationRequest(
+            Operation operation, String owner, boolean isDryRun, Optional<String> planId, Optional<String> requestId) {
+        this(operation, owner, isDryRun, planId, requestId, Principal.QUORATE);
+    }
+
+    /** A request without an ID. */
+    public OperationRequest(Operation operation, String owner, boolean isDryRun, Optional<String> planId) {
+        this(operation, owner, isDryRun, planId, Optional.empty());
+    }
+
+    public static OperationRequest of(Operation operation, String owner) {
+        return new OperationRequest(operation, owner, false, Optional.empty());
+    }
+}

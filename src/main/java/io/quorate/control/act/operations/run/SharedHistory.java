@@ -1,0 +1,93 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Looks for proof that two servers have executed the same transaction. Blocks. */
+record SharedHistory(ServerConnections connections) {
+
+    /** A start time is in whole seconds, so a single one could match by chance. */
+    private static final int MAX_COMPARED = 10_000;
+
+    /** A replica that logs rows omits a statement that changed none, so its transaction can seem to start later. */
+    private static final double MIN_MATCHING_SHARE = 0.9;
+
+    /**
+     * A MySQL GTID is unique in the world. A MariaDB GTID is not, because unrelated servers often have the same
+     * {@code server_id}. There, the newest common GTIDs must also have the same start times in both binary logs.
+     */
+    boolean existsBetween(Instance first, Instance second) throws ServerException {
+        GtidSet firstGtids = first.gtid().executed().orElse(null);
+        GtidSet secondGtids = second.gtid().executed().orElse(null);
+        if (firstGtids instanceof OracleGtidSet one && secondGtids instanceof OracleGtidSet other) {
+            return !one.intersect(other).isEmpty();
+        }
+        if (!(firstGtids instanceof MariaDbGtidSet one) || !(secondGtids instanceof MariaDbGtidSet other)) {
+            return false;
+        }
+        Optional<MariaDbGtid> common = one.lastGtids().stream()
+                .flatMap(gtid -> other.lastOf(gtid.domain(), gtid.server()).stream()
+                        .map(last -> last.sequence() < gtid.sequence() ? last : gtid))
+                .max(Comparator.comparingLong(MariaDbGtid::sequence));
+        if (common.isEmpty()) {
+            return false;
+        }
+        Map<MariaDbGtid, Instant> firstTimes = startTimesUpTo(common.get(), first.key());
+        Map<MariaDbGtid, Instant> secondTimes = startTimesUpTo(common.get(), second.key());
+        firstTimes.keySet().retainAll(secondTimes.keySet());
+        long matches = firstTimes.entrySet().stream()
+                .filter(secondTimes.entrySet()::contains)
+                .count();
+        return matches > 0 && matches >= MIN_MATCHING_SHARE * firstTimes.size();
+    }
+
+    /** The start times of the transaction and of those before it in the same file. Empty if no file holds it. */
+    private Map<MariaDbGtid, Instant> startTimesUpTo(MariaDbGtid wanted, InstanceKey server) throws ServerException {
+        BinaryLogs logs = connections.to(server).binaryLogs();
+        List<BinaryLogFile> files = logs.list();
+        for (int i = files.size() - 1; i >= 0; i--) {
+            String file = files.get(i).name();
+            boolean isInEarlierFile = logs.previousGtids(file).orElse(null) instanceof MariaDbGtidSet previous
+                    && previous.lastOf(wanted.domain(), wanted.server())
+                            .filter(last -> last.sequence() >= wanted.sequence())
+                            .isPresent();
+            if (!isInEarlierFile) {
+                return search(logs, file, wanted);
+            }
+        }
+        return new HashMap<>();
+    }
+
+    /** A replica keeps the time of each statement, but not that of the commit, which the GTID event carries. */
+    private static Map<MariaDbGtid, Instant> search(BinaryLogs logs, String file, MariaDbGtid wanted)
+            throws ServerException {
+        Map<MariaDbGtid, Instant> times = new LinkedHashMap<>();
+        AtomicReference<Optional<MariaDbGtid>> begun = new AtomicReference<>(Optional.empty());
+        logs.replay(BinlogCoordinates.binary(file, BinlogCopy.FIRST_EVENT_POSITION), event -> {
+            begun.getAndSet(event.mariaDbGtid()).ifPresent(gtid -> times.put(gtid, event.timestamp()));
+            if (times.size() > MAX_COMPARED) {
+                times.remove(times.keySet().iterator().next());
+            }
+            return !times.containsKey(wanted);
+        });
+        return times.containsKey(wanted) ? times : new HashMap<>();
+    }
+}

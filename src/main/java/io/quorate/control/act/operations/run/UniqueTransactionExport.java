@@ -1,0 +1,109 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.erase.DataLossRules;
+import io.quorate.control.act.operations.plan.erase.Erasure;
+import io.quorate.control.act.operations.plan.erase.ErasureFacts;
+import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves the transactions that only the server has, before an erasure. Blocks. */
+record UniqueTransactionExport(
+        Erasure erasure, ErasureFacts facts, OperationServices services, ServerConnections connections) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UniqueTransactionExport.class);
+
+    /** The value names the file and the node, and is empty if no file was written. */
+    Checked<String> run() {
+        UniqueTransactions unique = UniqueTransactions.of(facts).orElse(null);
+        if (erasure.needsEmptyServer() || unique == null || unique.isEmpty()) {
+            return Checked.of("");
+        }
+        String directory = services.exportDirectory().get();
+        try {
+            return directory.isEmpty()
+                    ? failed("ErrantTransactionsDirectory is not set", "")
+                    : save(Path.of(directory), unique);
+        } catch (IOException | InvalidPathException e) {
+            return failed("no file can be written in " + directory + ": " + e, "");
+        } catch (ServerException e) {
+            return failed(String.valueOf(e.getMessage()), "");
+        }
+    }
+
+    private Checked<String> save(Path directory, UniqueTransactions unique) throws IOException, ServerException {
+        InstanceKey server = erasure.server();
+        GtidSet elsewhere =
+                facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
+        ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
+        ErrantExport.Result result =
+                unique.hasDiverged() ? export.saveAll(directory) : export.save(directory, unique.gtids(), elsewhere);
+        GtidSet missing = unique.hasDiverged() ? possiblyUnique(result.missing()) : result.missing();
+        String location = result.file().toAbsolutePath() + " on " + services.node();
+        if (!missing.isEmpty()) {
+            return failed(missing.toLine() + " are not in its binary logs; " + location + " has the others", location);
+        }
+        LOG.warn("Exported the errant transactions of {} to {}", server, result.file());
+        return Checked.of(location);
+    }
+
+    /**
+     * Every server has purged old transactions. GTIDs are reused only after a restart, so those from before the restart
+     * are the same on the source. The server that restarted is a replica's source, or else the former primary itself.
+     */
+    private GtidSet possiblyUnique(GtidSet purged) throws ServerException {
+        if (purged.isEmpty()) {
+            return purged;
+        }
+        Instance source = facts.source().orElseThrow();
+        boolean isFormerPrimary = facts.context().failoverStartedAt().isPresent()
+                && !facts.server().isReplica();
+        GtidSet errant =
+                UnreplicatedTransactions.of(purged, source.gtid().executed().orElseThrow());
+        return gtidsAtLastStart(isFormerPrimary ? facts.server() : source)
+                .map(common -> UnreplicatedTransactions.of(purged, common).union(errant))
+                .orElse(purged);
+    }
+
+    /** Empty if the server has purged the binary log that it began when it last started. */
+    private Optional<GtidSet> gtidsAtLastStart(Instance server) throws ServerException {
+        BinaryLogs logs = connections.to(server.key()).binaryLogs();
+        List<BinaryLogFile> files = logs.list();
+        for (int i = files.size() - 1; i >= 0; i--) {
+            AtomicBoolean marksStart = new AtomicBoolean();
+            logs.replay(BinlogCoordinates.binary(files.get(i).name(), BinlogCopy.FIRST_EVENT_POSITION), event -> {
+                marksStart.set(event.isFormatDescription() && event.marksServerStart());
+                return !event.isFormatDescription();
+            });
+            if (marksStart.get()) {
+                return logs.previousGtids(files.get(i).name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Checked<String> failed(String reason, String location) {
+        if (erasure.needsExport()) {
+            return Checked.refused(DataLossRules.exportRefusal(erasure.server(), reason));
+        }
+        LOG.warn("Erasing {} without a complete export: {}", erasure.server(), reason);
+        return Checked.of(location.isEmpty() ? "" : location + " (incomplete)");
+    }
+}

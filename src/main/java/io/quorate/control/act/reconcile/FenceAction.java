@@ -1,0 +1,241 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.control.act.operations.executor.ForcedReadOnly;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.plan.EventHandover;
+import io.quorate.control.act.operations.run.StatusWriter;
+import io.quorate.control.act.reconcile.plan.FenceEvidence;
+import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.Flag;
+import io.quorate.model.ServerStatus.State;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces or ends the fence of one server. It probes the current primary first, because an operator may have switched
+ * roles since the last poll. Blocks the calling thread.
+ */
+final class FenceAction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FenceAction.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RecoveryServices services;
+    private final ServerRepair.FenceRepair repair;
+    private final ServerStatus status;
+    private final InstanceKey key;
+    private final LeaderLease lease;
+    private final StatusWriter statusWriter;
+    private final Map<InstanceKey, Optional<Instance>> probeResults = new HashMap<>();
+    private final FenceEvidence evidence;
+
+    /**
+     * @param isUnreachable matches servers that are known to be unreachable; they are not probed, to avoid waiting for
+     *     a timeout
+     */
+    FenceAction(
+            RecoveryServices services,
+            ServerRepair.FenceRepair repair,
+            LeaderLease lease,
+            Predicate<InstanceKey> isUnreachable) {
+        this.services = services;
+        this.repair = repair;
+        this.status = repair.status();
+        this.key = status.key();
+        this.lease = lease;
+        this.statusWriter = new StatusWriter(services.log(), services.tasks());
+        this.evidence = new FenceEvidence(
+                status,
+                other -> isUnreachable.test(other)
+                        ? Optional.empty()
+                        : probeResults.computeIfAbsent(other, this::probe));
+    }
+
+    void run(RepairMemory memory) {
+        try {
+            applyWithRetry();
+            memory.isFenceFailureRecorded = false;
+        } catch (ServerException e) {
+            String message = "Failed to change read_only or offline_mode on the fenced server " + key
+                    + "; retrying after each probe: " + e.getMessage();
+            LOG.warn("{}", message);
+            if (!memory.isFenceFailureRecorded) {
+                memory.isFenceFailureRecorded = true;
+                RecordSteps.Step step = new RecordSteps.Step(services.tasks().instant(), message);
+                await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
+            }
+        }
+    }
+
+    /** A lost statement must not leave two servers writable until the next probe. */
+    private void applyWithRetry() throws ServerException {
+        try {
+            apply();
+        } catch (ServerException e) {
+            if (e.failure().kind() != ProbeFailure.Kind.TIMEOUT) {
+                throw e;
+            }
+            probeResults.clear();
+            apply();
+        }
+    }
+
+    private void apply() throws ServerException {
+        if (repair instanceof ServerRepair.EnforceFence enforce) {
+            enforce(enforce.server(), enforce.wasChangedBySql());
+        } else if (repair instanceof ServerRepair.ChangeStatus change) {
+            commitStatusChange(change.event(), change.messageSuffix());
+        } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
+            resolveUnfinishedFailover(resolution.candidateHasReplicas());
+        } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
+            recordRejoin(rejoin.source());
+        } else if (repair instanceof ServerRepair.ReleasePrimary && isPrimaryAgain()) {
+            releaseAsPrimary();
+        }
+    }
+
+    private void enforce(Instance server, boolean wasChangedBySql) throws ServerException {
+        if (status.isUnresolved() && isPrimaryAgain()) {
+            releaseAsPrimary();
+            return;
+        }
+        if (status.isUnresolved() && evidence.isAddressReused(server)) {
+            release(" is no longer fenced: its address belongs to the primary of another cluster");
+            return;
+        }
+        if (wasChangedBySql && evidence.isPrimaryReadOnly()) {
+            // An operator is probably in the middle of a manual switchover. Setting this server read-only would leave
+            // the cluster without a writable server.
+            return;
+        }
+        try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
+                ServerGateway gateway = services.gateways().withTimeout(key, READ_ONLY_TIMEOUT)) {
+            if (!isRepairStillValid()) {
+                return;
+            }
+            ForcedReadOnly.set(
+                    gateway,
+                    services.gateways().forOperations(key),
+                    /* superReadOnly= */ true,
+                    READ_ONLY_TIMEOUT,
+                    services.tasks());
+            disableEvents(gateway, server);
+        }
+        if (!status.isUnresolved()) {
+            String message = "The former primary " + key
+                    + " restarted writable and was set read-only. Put read_only = ON in its option file";
+            LOG.warn("{}", message);
+            RepairAudit.record(services, "read-only", key, message);
+            return;
+        }
+        commitStatusChange(
+                Event.FENCED,
+                (status.state() == State.FENCED ? " became writable again" : " came back writable")
+                        + " and was set read-only; it stays fenced until you run rejoin or release-fence");
+    }
+
+    /**
+     * Disables the fenced server's scheduled events. A failure is only logged, because it must not keep the fence from
+     * being recorded.
+     */
+    private void disableEvents(ServerGateway gateway, Instance server) {
+        List<ScheduledEvents.Name> events = EventHandover.eventsToDisableWhenFenced(server);
+        if (events.isEmpty() || !policy().promotion().movesScheduledEvents()) {
+            return;
+        }
+        try {
+            gateway.disableEvents(events);
+        } catch (ServerException e) {
+            LOG.warn("Scheduled events {} can still write on {}; disable them: {}", events, key, e.getMessage());
+        }
+    }
+
+    private void resolveUnfinishedFailover(boolean candidateHasReplicas) {
+        boolean isPromoted = evidence.isCandidatePromoted()
+                || (candidateHasReplicas
+                        && evidence.serverLookup().apply(status.primary()).isEmpty());
+        commitStatusChange(isPromoted ? Event.FENCE : Event.REJOINED, "");
+    }
+
+    private void recordRejoin(InstanceKey source) throws ServerException {
+        if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
+            try (ServerGateway gateway = services.gateways().forOperations(key)) {
+                gateway.clients().setOfflineMode(false);
+            }
+        }
+        commitStatusChange(Event.REJOINED, " rejoined: it replicates from " + source);
+    }
+
+    private void commitStatusChange(Event event, String messageSuffix) {
+        if (!isRepairStillValid()) {
+            return;
+        }
+        if (!messageSuffix.isEmpty()) {
+            LOG.info("{}{}", key, messageSuffix);
+        }
+        await(statusWriter.commit(status, event, messageSuffix.isEmpty() ? "" : key + messageSuffix));
+    }
+
+    private void releaseAsPrimary() {
+        release(" is the primary again: the topology was rebuilt manually");
+    }
+
+    /** Ends the fence, and also the downtime that the recovery set. */
+    private void release(String messageSuffix) {
+        if (isRepairStillValid()) {
+            LOG.info("{}{}", key, messageSuffix);
+            await(statusWriter.returnToService(status, Event.RELEASED, key + messageSuffix));
+        }
+    }
+
+    private void await(CompletionStage<Outcome> pendingCommit) {
+        try {
+            services.tasks().await(pendingCommit);
+        } catch (RuntimeException e) {
+            LOG.warn("Failed to store the status of {}; retrying after its next probe: {}", key, e.toString());
+        }
+    }
+
+    private boolean isPrimaryAgain() {
+        return evidence.isPrimaryAgain(policy().promotion().appliesMySqlPromotion());
+    }
+
+    private RecoveryPolicy policy() {
+        return services.policies().of(status.primary().toString()).recovery();
+    }
+
+    private boolean isRepairStillValid() {
+        return lease.rejectionReason().isEmpty()
+                && services.log().state().recoveries().serverStatuses().of(key).equals(Optional.of(status));
+    }
+
+    private Optional<Instance> probe(InstanceKey server) {
+        try (ServerGateway gateway = services.gateways().withTimeout(server, PROBE_TIMEOUT)) {
+            return Optional.of(gateway.probe());
+        } catch (ServerException e) {
+            LOG.debug("Probe of {} failed while checking the fence of {}: {}", server, key, e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

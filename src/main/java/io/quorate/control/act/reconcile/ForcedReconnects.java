@@ -1,0 +1,133 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Runs this node's forced reconnects (restarts of a replica's I/O thread), at most one for each replica. An interrupted
+ * reconnect is repeated until the I/O thread runs again, even after this node has lost its leadership. Thread-safe.
+ */
+public final class ForcedReconnects {
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+    /** The time for a failover to start. Commits wait meanwhile if the source resumes, so it is short. */
+    private static final Duration FAILOVER_START_TIME = Duration.ofMillis(500);
+
+    /** @param retryAt {@link Instant#MAX} while an attempt is running */
+    private record Entry(ReplicaReconnect reconnect, Consumer<ForcedReconnect> onEnded, Instant retryAt) {
+        Entry withRetryAt(Instant time) {
+            return new Entry(reconnect, onEnded, time);
+        }
+    }
+
+    private final RecoveryServices services;
+    private final Map<InstanceKey, Entry> unfinishedReconnects = new ConcurrentSkipListMap<>();
+
+    public ForcedReconnects(RecoveryServices services) {
+        this.services = services;
+    }
+
+    /**
+     * Whether a reconnect may start. False while the replica has an unfinished reconnect, while a recovery of its
+     * source is running, and after the source has been replaced.
+     */
+    public boolean mayStart(InstanceKey replica, InstanceKey source) {
+        return !isUnfinished(replica) && permission(source) == ReplicaReconnect.Permission.GRANTED;
+    }
+
+    /**
+     * Starts a reconnect in the background.
+     *
+     * @param onEnded receives the result of each attempt, on another thread
+     * @return the pending reconnect; empty if another reconnect of the replica has just started
+     */
+    public Optional<ForcedReconnect> start(
+            InstanceKey replica, ReplicationChannel channel, Instant now, Consumer<ForcedReconnect> onEnded) {
+        return add(replica, channel, onEnded).map(entry -> {
+            services.tasks().execute(() -> attempt(replica, entry, now));
+            return ForcedReconnect.pending(replica, channel.source(), now);
+        });
+    }
+
+    boolean isUnfinished(InstanceKey replica) {
+        return unfinishedReconnects.containsKey(replica);
+    }
+
+    /** False between the attempts of an unfinished reconnect. */
+    boolean isRunning(InstanceKey replica) {
+        Entry entry = unfinishedReconnects.get(replica);
+        return entry != null && entry.retryAt().equals(Instant.MAX);
+    }
+
+    /** Finishes a reconnect that another process began. Blocks the calling thread. */
+    void finishOrphanedReconnect(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
+        add(replica, channel, onEnded).ifPresent(entry -> {
+            // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just
+            // finished.
+            if (ReconnectIntent.of(services.log().state(), replica).isPresent()) {
+                attempt(replica, entry, services.tasks().instant());
+            } else {
+                unfinishedReconnects.remove(replica);
+            }
+        });
+    }
+
+    /** Retries, in the background, the interrupted reconnects that are due and whose replica is reachable. */
+    void retryUnfinished(Predicate<InstanceKey> isReachable) {
+        Instant now = services.tasks().instant();
+        unfinishedReconnects.forEach((replica, entry) -> {
+            if (now.isAfter(entry.retryAt())
+                    && isReachable.test(replica)
+                    && unfinishedReconnects.replace(replica, entry, entry.withRetryAt(Instant.MAX))) {
+                services.tasks().execute(() -> attempt(replica, entry, now));
+            }
+        });
+    }
+
+    private Optional<Entry> add(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
+        ReplicaReconnect reconnect = new ReplicaReconnect(
+                services.gateways(),
+                services.log(),
+                services.tasks(),
+                replica,
+                channel,
+                () -> permission(channel.source()));
+        Entry entry = new Entry(reconnect, onEnded, Instant.MAX);
+        return unfinishedReconnects.putIfAbsent(replica, entry) == null ? Optional.of(entry) : Optional.empty();
+    }
+
+    private void attempt(InstanceKey replica, Entry entry, Instant startedAt) {
+        ForcedReconnect.Result result = ForcedReconnect.Result.INCONCLUSIVE;
+        services.activity().beginReconnect(replica);
+        try {
+            result = entry.reconnect().run();
+        } finally {
+            services.activity().endReconnect(replica);
+            Instant endedAt = services.tasks().instant();
+            if (entry.reconnect().isUnfinished()) {
+                Duration delay =
+                        result == ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING ? FAILOVER_START_TIME : RETRY_DELAY;
+                unfinishedReconnects.put(replica, entry.withRetryAt(endedAt.plus(delay)));
+            } else {
+                unfinishedReconnects.remove(replica);
+            }
+            entry.onEnded()
+                    .accept(new ForcedReconnect(replica, entry.reconnect().source(), startedAt, endedAt, result));
+        }
+    }
+
+    private ReplicaReconnect.Permission permission(InstanceKey source) {
+        return ReplicaReconnect.Permission.of(services.log().state().recoveries(), source);
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.control.act.reconcile.plan.IsolationRules;
+import io.quorate.control.act.reconcile.plan.IsolationRules.Verdict;
+import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a primary writable again after an isolated Quorate node fenced it (set it read-only), unless a failover has
+ * replaced that primary. Blocks the calling thread.
+ */
+final class IsolationAction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IsolationAction.class);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The maximum time for which Quorate holds its maintenance lock on the server; enough for one probe and two
+     * statements. If this leader dies meanwhile, the next leader has to wait this long.
+     */
+    private static final Duration MAX_LOCK_DURATION = Duration.ofSeconds(15);
+
+    private final RecoveryServices services;
+    private final ServerRepair.EndIsolationFence repair;
+    private final InstanceKey key;
+    private final LeaderLease lease;
+
+    IsolationAction(RecoveryServices services, ServerRepair.EndIsolationFence repair, LeaderLease lease) {
+        this.services = services;
+        this.repair = repair;
+        this.key = repair.primary();
+        this.lease = lease;
+    }
+
+    void run() {
+        try {
+            if (makeWritableIfSafe()) {
+                commit(new MetadataChange.DeleteTag(key, IsolationFence.TAG));
+            }
+        } catch (ServerException e) {
+            LOG.warn("Failed to make {} writable after its isolation; retrying: {}", key, e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("Failed to end the isolation fence of {}; retrying: {}", key, e.toString());
+        }
+    }
+
+    /** Makes the primary writable if that is safe. Returns whether the {@code isolation-fence} tag can be removed. */
+    private boolean makeWritableIfSafe() throws ServerException {
+        List<Instance> otherServers =
+                IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
+                        .flatMap(other -> probe(other).stream())
+                        .toList();
+        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
+            // Check first, because taking the lock costs a commit and most checks end with waiting.
+            Verdict verdict = probeAndDecide(gateway, otherServers);
+            if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
+                return verdict == Verdict.OBSOLETE;
+            }
+            Instant now = services.tasks().instant();
+            Outcome lockOutcome = commit(new MetadataChange.LockServers(
+                    new TreeSet<>(List.of(key)),
+                    services.node(),
+                    "end the isolation fence of " + key + Maintenance.LOCK_MARK,
+                    now,
+                    now.plus(MAX_LOCK_DURATION)));
+            if (!(lockOutcome instanceof Outcome.Done lock)) {
+                return false;
+            }
+            try {
+                // Check again, because an operation may have changed the server before the lock was taken.
+                verdict = probeAndDecide(gateway, otherServers);
+                return verdict == Verdict.MAKE_WRITABLE
+                        ? makeWritable(gateway, lock.id())
+                        : verdict == Verdict.OBSOLETE;
+            } finally {
+                // No need to wait: if the unlock is never committed, the lock expires.
+                var unused =
+                        services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
+            }
+        }
+    }
+
+    private Verdict probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
+        Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), otherServers);
+        if (verdict == Verdict.OBSOLETE) {
+            LOG.warn(
+                    "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
+                    key);
+        }
+        return verdict;
+    }
+
+    private boolean makeWritable(ServerGateway gateway, long lockId) throws ServerException {
+        if (repair.fence().hadSemiSync()) {
+            if (!mayChangeServer(lockId)) {
+                return false;
+            }
+            gateway.setSemiSyncSource(true);
+        }
+        if (!mayChangeServer(lockId)) {
+            return false;
+        }
+        gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
+        LOG.warn("Made {} writable again: its data center is reachable and no failover replaced it", key);
+        return true;
+    }
+
+    private boolean mayChangeServer(long lockId) {
+        ReplicatedState state = services.log().state();
+        Maintenance lock = state.metadata().maintenances().get(key);
+        return lock != null
+                && lock.id() == lockId
+                && lock.isActiveAt(services.tasks().instant())
+                && !IsolationRules.mayHaveBeenReplaced(state, key, repair.cluster())
+                && lease.rejectionReason().isEmpty();
+    }
+
+    private Outcome commit(Change change) {
+        return services.tasks().await(services.log().propose(change));
+    }
+
+    private Optional<Instance> probe(InstanceKey server) {
+        try (ServerGateway gateway = services.gateways().withTimeout(server, REPLY_TIMEOUT)) {
+            return Optional.of(gateway.probe());
+        } catch (ServerException unreachable) {
+            return Optional.empty();
+        }
+    }
+}

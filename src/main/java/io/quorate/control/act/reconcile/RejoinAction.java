@@ -1,0 +1,247 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.control.act.operations.plan.Cause;
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.move.Rejoin;
+import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.Rebuild;
+import io.quorate.control.act.operations.plan.provision.RejoinByClone;
+import io.quorate.control.act.operations.plan.server.StopReplica;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.operations.run.StatusWriter;
+import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.control.diagnose.policy.ClusterPolicy;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Attaches a server to the current primary when the server returns after a failover, and stores the result in the
+ * server's status. Runs the same {@code rejoin} operation that an operator would request, with its locks and refusals.
+ * Blocks the calling thread, possibly for as long as a clone takes.
+ */
+final class RejoinAction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RejoinAction.class);
+    private static final String LOCK_OWNER = "automatic rejoin";
+
+    /** A rejoin that is refused with one of these codes is retried. */
+    private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
+            RefusalCode.UNREACHABLE,
+            RefusalCode.UNKNOWN_SERVER,
+            RefusalCode.LOCKED,
+            RefusalCode.RECOVERY_RUNNING,
+            RefusalCode.TOPOLOGY_CHANGED,
+            RefusalCode.NOT_LEADER);
+
+    private static final Set<RefusalCode> REFUSALS_FIXED_BY_CLONE =
+            EnumSet.of(RefusalCode.ERRANT_TRANSACTIONS, RefusalCode.PURGED);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+    /**
+     * For this long after the node starts, a rejoin that is refused because no replication credentials are known is
+     * retried. The node may not yet have probed every server from which it can read the credentials.
+     */
+    private static final Duration STARTUP_PERIOD = Duration.ofSeconds(30);
+
+    /** For this long after the server's status changed, such a rejoin is also retried if durability is managed. */
+    private static final Duration RECONNECT_PERIOD = Duration.ofMinutes(1);
+
+    private final RecoveryServices services;
+    private final ServerRepair.RejoinServer repair;
+    private final ServerStatus status;
+    private final InstanceKey key;
+    private final RepairMemory memory;
+    private final Function<OperationRequest, OperationReport> operationRunner;
+    private final Instant nodeStartedAt;
+
+    RejoinAction(
+            RecoveryServices services,
+            ServerRepair.RejoinServer repair,
+            RepairMemory memory,
+            Function<OperationRequest, OperationReport> operationRunner,
+            Instant nodeStartedAt) {
+        this.services = services;
+        this.repair = repair;
+        this.status = repair.status();
+        this.key = status.key();
+        this.memory = memory;
+        this.operationRunner = operationRunner;
+        this.nodeStartedAt = nodeStartedAt;
+    }
+
+    /** Makes one attempt, and returns the minimum time until the next attempt. */
+    Duration run() {
+        if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())) {
+            return RETRY_DELAY;
+        }
+        LOG.info("{} is reachable again; rejoining it below {}", key, status.primary());
+        try {
+            if (repair.replicatesFromFailedPrimary()) {
+                return stopReplication() ? Duration.ZERO : RETRY_DELAY;
+            }
+            rejoin();
+        } catch (RuntimeException e) {
+            LOG.warn("Automatic rejoin of {} failed", key, e);
+        }
+        return RETRY_DELAY;
+    }
+
+    /**
+     * Stops a replica that has reconnected to the failed primary. The replica may be receiving transactions that no
+     * other server has, so it is not moved while it runs. Once it has stopped, it rejoins like any other server.
+     */
+    private boolean stopReplication() {
+        return runOperation(new StopReplica(key)) instanceof OperationReport.FinishedRun ended && ended.isDone();
+    }
+
+    private void rejoin() {
+        OperationReport report = runOperation(new Rejoin(key, status.primary()));
+        Optional<Operation> copy = allowedCopy();
+        if (report instanceof OperationReport.Refused refused
+                && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
+                && copy.isPresent()) {
+            // The dry run keeps the timeline from announcing an erasure that the gate refuses.
+            report = operationRunner.apply(
+                    new OperationRequest(copy.get(), LOCK_OWNER, /* isDryRun= */ true, Optional.empty()));
+            if (report instanceof OperationReport.Previewed) {
+                announceClone(copy.get(), refused.refusal());
+                if (!now().isBefore(repair.deadline())) {
+                    return;
+                }
+                report = runOperation(copy.get());
+            }
+        }
+        handleReport(report);
+    }
+
+    /**
+     * The operation that overwrites the server, if the policy allows one. The policy is read at the last moment, so that no
+     * data is deleted if an operator has just turned cloning off.
+     */
+    private Optional<Operation> allowedCopy() {
+        return switch (policy().recovery().lostServers().rejoinMode()) {
+            case NEVER, ATTACH -> Optional.empty();
+            case CLONE -> {
+                // This policy accepts the loss of errant transactions only if there is no place to save them.
+                boolean isExportOptional = policy().values()
+                        .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
+                        .isEmpty();
+                yield Optional.of(new RejoinByClone(key, status.primary(), CopyOptions.automatic(isExportOptional, 0)));
+            }
+            case REBUILD -> {
+                int bandwidth = policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH);
+                yield Optional.of(new Rebuild(
+                        key, status.primary(), CopyOptions.automatic(/* isExportOptional= */ false, bandwidth)));
+            }
+        };
+    }
+
+    private ClusterPolicy policy() {
+        return services.policies().of(status.primary().toString());
+    }
+
+    /**
+     * Records in the recovery's timeline that the server will be overwritten by a clone. No data is deleted before that
+     * entry is committed. The entry also warns operators in time that mysqld may need a manual start.
+     */
+    private void announceClone(Operation copy, Refusal refusal) {
+        if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
+            return;
+        }
+        String message = copy instanceof Rebuild
+                ? key + " will be erased and rebuilt once its errant transactions are exported, because "
+                        + refusal.reason()
+                : "All data on " + key + " will be replaced by a clone, because " + refusal.reason()
+                        + ". If mysqld has no supervisor process, start it after it shuts down";
+        LOG.warn("{}", message);
+        recordSteps(List.of(new RecordSteps.Step(now(), message)));
+        memory.cloneAnnouncedRecoveryUid = status.recoveryUid();
+    }
+
+    private void handleReport(OperationReport report) {
+        if (report instanceof OperationReport.Refused refused) {
+            if (isTemporary(refused.refusal())) {
+                LOG.info("{} cannot rejoin yet: {}", key, refused.refusal().message());
+            } else {
+                storeOutcome(List.of(), Optional.of(refused.refusal().message()));
+            }
+        } else if (!(report instanceof OperationReport.FinishedRun ended)) {
+            storeOutcome(List.of(), Optional.of("internal error; see the log file"));
+        } else if (ended.report().guardRejection().isEmpty()) {
+            List<RecordSteps.Step> steps = ended.report().all().stream()
+                    .flatMap(server -> server.steps().stream())
+                    .map(step -> new RecordSteps.Step(step.startedAt(), step.describe()))
+                    .toList();
+            storeOutcome(steps, ended.isDone() ? Optional.empty() : Optional.of(String.join("; ", ended.errors())));
+        }
+    }
+
+    private boolean isTemporary(Refusal refusal) {
+        RefusalCode code = refusal.code();
+        boolean isStarting = now().isBefore(nodeStartedAt.plus(STARTUP_PERIOD));
+        // Managed durability restarts I/O threads, so the only other replica may have been stopped for a moment.
+        boolean mayBeReconnecting = policy().recovery().durability().isManaged()
+                && now().isBefore(status.since().plus(RECONNECT_PERIOD));
+        // A primary that was stalled still lists its former replicas for a while.
+        boolean mayListFormerReplicas = now().isBefore(status.since().plus(RECONNECT_PERIOD))
+                && refusal.causes().stream().anyMatch(detail -> detail.cause() == Cause.HAS_REPLICAS);
+        return TEMPORARY_REFUSALS.contains(code)
+                || mayListFormerReplicas
+                || (code == RefusalCode.WRONG_STATE && hasReconnectedToFailedPrimary())
+                || (code == RefusalCode.NO_SUITABLE_SERVER && (isStarting || mayBeReconnecting));
+    }
+
+    /** A restarted replica can connect just after the probe that led to this attempt. The next attempt stops it first. */
+    private boolean hasReconnectedToFailedPrimary() {
+        try (ServerGateway server = services.gateways().forProbing(key)) {
+            return server.readStatus().channels().stream()
+                    .anyMatch(channel ->
+                            channel.isReplicating() && channel.source().equals(status.failed()));
+        } catch (ServerException unreachable) {
+            return false;
+        }
+    }
+
+    private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> failureReason) {
+        String message = key
+                + failureReason
+                        .map(reason -> " was not rejoined automatically: " + reason)
+                        .orElse(" rejoined: it replicates from " + status.primary());
+        LOG.info("{}", message);
+        ServerStatus.Event event =
+                failureReason.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
+        recordSteps(steps);
+        services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
+        memory.rejoinEndedRecoveryUid = status.recoveryUid();
+    }
+
+    private void recordSteps(List<RecordSteps.Step> steps) {
+        services.tasks().await(services.log().propose(new RecordSteps(status.recoveryUid(), steps)));
+    }
+
+    private OperationReport runOperation(Operation operation) {
+        return operationRunner.apply(OperationRequest.of(operation, LOCK_OWNER));
+    }
+
+    private Instant now() {
+        return services.tasks().instant();
+    }
+}

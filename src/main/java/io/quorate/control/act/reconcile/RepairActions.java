@@ -1,0 +1,203 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.reconcile.plan.ServerFacts;
+import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.run.FenceAttempt;
+import io.quorate.control.act.recovery.run.LoweredTimeouts;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out each kind of {@link ServerRepair}. Blocks the calling thread. */
+final class RepairActions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RepairActions.class);
+    private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RESTORE_RETRY_INTERVAL = Duration.ofSeconds(3);
+
+    private final RecoveryServices services;
+    private final ForcedReconnects reconnects;
+    private final Function<OperationRequest, CompletionStage<OperationReport>> startOperation;
+    private final Consumer<RecoveryRecord> resumeRecovery;
+    private final Consumer<Set<InstanceKey>> probeNow;
+    private final Predicate<InstanceKey> isUnreachable;
+    private final Instant startedAt;
+    private final DurabilitySchedule durabilitySchedule = new DurabilitySchedule();
+    private volatile boolean isStopped;
+
+    RepairActions(
+            RecoveryServices services,
+            ForcedReconnects reconnects,
+            Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<RecoveryRecord> resumeRecovery,
+            Consumer<Set<InstanceKey>> probeNow,
+            Predicate<InstanceKey> isUnreachable) {
+        this.services = services;
+        this.reconnects = reconnects;
+        this.startOperation = startOperation;
+        this.resumeRecovery = resumeRecovery;
+        this.probeNow = probeNow;
+        this.isUnreachable = isUnreachable;
+        this.startedAt = services.tasks().instant();
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /**
+     * @param lease this node's leadership when the rule was evaluated
+     * @return the minimum time until the same rule may repair this server again
+     */
+    Duration run(ServerRepair repair, RepairMemory memory, LeaderLease lease) {
+        if (lease.rejectionReason().isPresent()) {
+            return Duration.ZERO;
+        }
+        if (repair instanceof ServerRepair.FenceRepair fence) {
+            new FenceAction(services, fence, lease, isUnreachable).run(memory);
+        } else if (repair instanceof ServerRepair.FinishReconnect finish) {
+            reconnects.finishOrphanedReconnect(
+                    finish.replica(),
+                    finish.channel(),
+                    endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
+        } else if (repair instanceof ServerRepair.RestoreNetTimeout restore) {
+            restoreNetTimeout(restore.replica(), lease);
+            return RESTORE_RETRY_INTERVAL;
+        } else if (repair instanceof ServerRepair.EndIsolationFence endFence) {
+            new IsolationAction(services, endFence, lease).run();
+        } else if (repair instanceof ServerRepair.Repoint repoint) {
+            return repoint(repoint, memory, lease);
+        } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
+            return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
+        } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
+            new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease)
+                    .run(maintain.canWait(), probeNow);
+        } else if (repair instanceof ServerRepair.RepairReplication attempt) {
+            return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
+                    .attempt(attempt);
+        } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
+            new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
+        } else if (repair instanceof ServerRepair.ResumeTakeover resume) {
+            resumeRecovery.accept(resume.takeover());
+            return resume.retryDelay();
+        } else if (repair instanceof ServerRepair.FinishUndo finish) {
+            RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
+            return run(new ServerRepair.RemoveTag(finish.server(), PendingUndo.TAG), memory, lease);
+        } else if (repair instanceof ServerRepair.RemoveTag remove) {
+            services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
+        } else if (repair instanceof ServerRepair.RunOperation operation) {
+            runOperation(operation, memory, lease);
+            return operation.retryDelay();
+        } else {
+            throw new IllegalArgumentException("Internal error: no action for " + repair);
+        }
+        return Duration.ZERO;
+    }
+
+    /**
+     * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a
+     * crashed server can be restarted, at any moment. Does not block.
+     *
+     * @param isLeftToProber matches a server for which an attempt is pointless until its prober reaches it
+     */
+    void retryFence(FenceAttempt attempt, Predicate<InstanceKey> isLeftToProber) {
+        services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {
+            if (!isStopped && (isLeftToProber.test(attempt.server()) || !attempt.run())) {
+                retryFence(attempt, isLeftToProber);
+            }
+        });
+    }
+
+    /**
+     * Restores the {@code replica_net_timeout} stored in the replica's tag, unless an operator has set another value
+     * since. After a failure the tag is kept for the next attempt.
+     */
+    private void restoreNetTimeout(InstanceKey replica, LeaderLease lease) {
+        try (ServerGateway gateway = services.gateways().forOperations(replica)) {
+            // Connect before checking the tag, the lease and the claims. Connecting can take seconds, in which any of
+            // them can change.
+            gateway.readStatus();
+            long currentTimeout = gateway.netTimeout();
+            Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, OriginalNetTimeout.TAG)
+                    .flatMap(OriginalNetTimeout::parse);
+            if (originalTimeout.isPresent()
+                    && lease.rejectionReason().isEmpty()
+                    && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
+                if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
+                    gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());
+                }
+                new LoweredTimeouts(services.log(), services.tasks()).markNetTimeoutRestored(replica);
+            }
+        } catch (ServerException e) {
+            LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());
+        }
+    }
+
+    private Duration repoint(ServerRepair.Repoint repair, RepairMemory memory, LeaderLease lease) {
+        if (reconnects.isRunning(repair.status().key())) {
+            // The reconnect could start the I/O thread again, and fetch events from the old primary.
+            return Duration.ZERO;
+        }
+        RepointAttempts attempts = memory.repointAttempts
+                .filter(earlierAttempts -> earlierAttempts.status().equals(repair.status()))
+                .orElseGet(() -> new RepointAttempts(services, repair.status()));
+        memory.repointAttempts = Optional.of(attempts);
+        return attempts.attempt(repair, lease);
+    }
+
+    private void runOperation(ServerRepair.RunOperation repair, RepairMemory memory, LeaderLease lease) {
+        ServerRepair.LogMessages messages = repair.messages();
+        OperationReport report;
+        try {
+            report = runAndAwait(OperationRequest.of(repair.operation(), repair.lockOwner()));
+        } catch (RuntimeException e) {
+            LOG.warn("{}", messages.failureMessage(), e);
+            return;
+        }
+        if (report instanceof OperationReport.FinishedRun ended && ended.isDone()) {
+            if (messages.logsSuccessAsWarning()) {
+                LOG.warn("{}", messages.successMessage());
+            } else {
+                LOG.info("{}", messages.successMessage());
+            }
+            repair.onSuccess().ifPresent(followUpRepair -> run(followUpRepair, memory, lease));
+        } else if (report instanceof OperationReport.Refused refused) {
+            LOG.info("{}: {}", messages.refusalMessage(), refused.refusal().message());
+        } else {
+            LOG.warn("{}", messages.failureMessage());
+        }
+    }
+
+    private OperationReport runAndAwait(OperationRequest request) {
+        OperationReport report = services.tasks().await(startOperation.apply(request));
+        if (isStopped) {
+            // The shutdown may have interrupted the operation, so the next leader decides again.
+            throw new CancellationException("this node is shutting down");
+        }
+        return report;
+    }
+}

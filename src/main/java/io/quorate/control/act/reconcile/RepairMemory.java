@@ -1,0 +1,85 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.control.act.reconcile.plan.FenceRules;
+import io.quorate.control.act.reconcile.plan.RepairRules;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What this node remembers about one server between repairs. Losing this state is safe: at worst a message or an
+ * attempt is repeated, or a fence is enforced more strictly.
+ */
+final class RepairMemory {
+
+    // Guarded by the server's RepairSchedule.
+    /** The start time of mysqld according to the last probe that showed the server read-only. */
+    private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
+
+    private Map<String, Instant> tagFirstSeenTimes = Map.of();
+
+    // The following fields need no lock, because each is used by only one repair at a time.
+
+    /** Whether the recovery's timeline already says that the fence cannot be enforced. */
+    boolean isFenceFailureRecorded;
+
+    /** The UID of the recovery whose timeline already says that the server will be cloned. */
+    String cloneAnnouncedRecoveryUid = "";
+
+    /**
+     * The UID of the recovery for which the server's automatic rejoin has already run. Prevents a second rejoin if the
+     * first did not change the stored status.
+     */
+    String rejoinEndedRecoveryUid = "";
+
+    Optional<RepointAttempts> repointAttempts = Optional.empty();
+
+    Optional<Instant> startTimeWhenLastReadOnly() {
+        return startTimeWhenLastReadOnly;
+    }
+
+    Map<String, Instant> tagFirstSeenTimes() {
+        return tagFirstSeenTimes;
+    }
+
+    void update(
+            InstanceKey key,
+            ReplicatedState state,
+            ServerStatuses statuses,
+            Optional<Observation> observation,
+            Instant now) {
+        // The start times of two quick restarts cannot be told apart, but a refused connection shows the restart.
+        boolean isDown = observation
+                .flatMap(Observation::failure)
+                .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                .isPresent();
+        if (isDown || statuses.of(key).filter(FenceRules::appliesTo).isEmpty()) {
+            startTimeWhenLastReadOnly = Optional.empty();
+        } else {
+            observation
+                    .filter(Observation::isLastCheckValid)
+                    .ifPresent(probe -> probe.instance()
+                            .filter(Instance::isReadOnly)
+                            .ifPresent(server -> startTimeWhenLastReadOnly =
+                                    Optional.of(probe.lastChecked().orElse(now).minus(server.uptime()))));
+        }
+        Map<String, String> tags = state.metadata().tags().get(key);
+        tagFirstSeenTimes = tags == null
+                ? Map.of()
+                : RepairRules.UNFINISHED_WORK_TAGS.stream()
+                        .filter(tags::containsKey)
+                        .collect(Collectors.toMap(tag -> tag, tag -> tagFirstSeenTimes.getOrDefault(tag, now)));
+    }
+
+    void clearObservations() {
+        startTimeWhenLastReadOnly = Optional.empty();
+        tagFirstSeenTimes = Map.of();
+    }
+}

@@ -1,0 +1,281 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.control.act.reconcile.plan.RepointRules;
+import io.quorate.control.act.reconcile.plan.ServerFacts;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.control.diagnose.analysis.IoThreadStopReason;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Blockage;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One forced reconnect of a replica. If it is interrupted, it is run again until the I/O thread is started and
+ * {@code replica_net_timeout} is restored. Blocks the calling thread. Not for concurrent use.
+ */
+final class ReplicaReconnect {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconnect.class);
+
+    /** How long a source may take to answer a replica that reconnects. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
+
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration MAX_STOP_OVERHEAD = Duration.ofMillis(300);
+
+    /** Whether a replica may be reconnected to its source. */
+    enum Permission {
+        GRANTED,
+        /**
+         * Not now: a running recovery of the source may rely on the I/O threads being stopped. A takeover does not while
+         * it runs its hooks, and must not keep a hung primary from being confirmed as failed.
+         */
+        DEFERRED,
+        /** Never: the source has been replaced, and a reconnected replica would send it semi-sync acknowledgements. */
+        DENIED;
+
+        static Permission of(RecoveryHistory history, InstanceKey source) {
+            if (history.running().stream()
+                    .filter(recovery ->
+                            !recovery.isPlanned() || recovery.intent().isPresent())
+                    .anyMatch(recovery -> recovery.failure().key().equals(source))) {
+                return DEFERRED;
+            }
+            return history.serverStatuses().isFenced(source) ? DENIED : GRANTED;
+        }
+    }
+
+    private final ServerGateways gateways;
+    private final ServerGateway replica;
+    private final ReplicationChannel channel;
+    private final Supplier<Permission> permission;
+    private final ReplicatedLog log;
+    private final Tasks tasks;
+    private volatile boolean isUnfinished;
+
+    ReplicaReconnect(
+            ServerGateways gateways,
+            ReplicatedLog log,
+            Tasks tasks,
+            InstanceKey replica,
+            ReplicationChannel channel,
+            Supplier<Permission> permission) {
+        this.gateways = gateways;
+        this.log = log;
+        this.tasks = tasks;
+        this.replica = gateways.forOperations(replica);
+        this.channel = channel;
+        this.permission = permission;
+    }
+
+    InstanceKey source() {
+        return channel.source();
+    }
+
+    /**
+     * Whether the reconnect must be run again, because the I/O thread may still be stopped or
+     * {@code replica_net_timeout} may still be lowered.
+     */
+    boolean isUnfinished() {
+        return isUnfinished;
+    }
+
+    ForcedReconnect.Result run() {
+        try (replica) {
+            ForcedReconnect.Result result = attempt();
+            // Only the leader deletes the reconnect tag. On any other node, the tag may belong to a reconnect that the
+            // leader is running.
+            if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
+                // If this fails, the leader finds the tag and tries again.
+                commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));
+            }
+            return result;
+        } catch (ServerException e) {
+            LOG.warn("Forced reconnect of {} to {} failed: {}", replica.key(), source(), e.getMessage());
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+    }
+
+    private ForcedReconnect.Result attempt() throws ServerException {
+        replica.restoreNetTimeout();
+        Optional<ReconnectIntent> interruptedIntent = storedIntent();
+        // The other process's STOP REPLICA outlives that process. If it ends between these reads, the channel shows
+        // that.
+        boolean isStopPending = interruptedIntent.isPresent()
+                && !isUnfinished
+                && replica.clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
+        Optional<ReplicationChannel> channelBefore = readChannel();
+        if (interruptedIntent.isPresent() && !isUnfinished) {
+            replica.restoreNetTimeout(
+                    CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
+            isUnfinished = interruptedIntent.get().source().equals(source())
+                    && channelBefore
+                            .filter(currentChannel ->
+                                    (isStopPending || currentChannel.ioThread() == ThreadState.STOPPED)
+                                            && (currentChannel.sqlThread().isRunning()
+                                                    || currentChannel.sqlError().isPresent()))
+                            .isPresent();
+            if (!isUnfinished) {
+                return ForcedReconnect.Result.INCONCLUSIVE;
+            }
+        }
+        if (isUnfinished && channelBefore.isPresent() && isRepointPending()) {
+            // Keep the tag. RepointAttempts reads it to learn that Quorate, not an operator, stopped the replica.
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        boolean isFinishedByOther = isUnfinished
+                && interruptedIntent.isEmpty()
+                && !log.leadership().isLeader()
+                && channelBefore
+                        .filter(current -> current.ioThread() != ThreadState.STOPPED)
+                        .isPresent();
+        if (channelBefore.isEmpty()
+                || isFinishedByOther
+                || permission.get() == Permission.DENIED
+                || channelBefore.get().wouldPurgeRelayLogs()) {
+            isUnfinished = false;
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (permission.get() != Permission.GRANTED || (!isUnfinished && mustNotRestartIoThread(channelBefore.get()))) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (!isUnfinished) {
+            replica.requireRestartable(channel.name());
+        }
+        if (!isUnfinished && !storeIntent(new ReconnectIntent(source(), replica.netTimeout()))) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (!isUnfinished && !log.leadership().isLeader()) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        boolean logsInWhileStopping = !isUnfinished && logsInWhileStopping(channelBefore.get());
+        long stopStartedAt = tasks.nanoTime();
+        stopIoThread();
+        if (logsInWhileStopping && isLoginTimeout(Duration.ofNanos(tasks.nanoTime() - stopStartedAt))) {
+            LOG.info("{} got no answer from its source while its I/O thread stopped", replica.key());
+            return ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING;
+        }
+        // Check again: stopping the thread can take a minute, in which a recovery may have started.
+        if (permission.get() != Permission.GRANTED) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (channel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && readChannel().filter(ReplicationChannel::wouldPurgeRelayLogs).isPresent()) {
+            LOG.warn(
+                    "The I/O thread of {} stays stopped: its SQL thread has stopped too, so starting replication would discard its relay logs",
+                    replica.key());
+            isUnfinished = false;
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        return startIoThread();
+    }
+
+    private ForcedReconnect.Result startIoThread() throws ServerException {
+        AtomicBoolean isPermitted = new AtomicBoolean(true);
+        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_TIMEOUT, () -> {
+            isPermitted.set(permission.get() == Permission.GRANTED);
+            return isPermitted.get();
+        });
+        if (!isPermitted.get()) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        isUnfinished = false;
+        LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
+        return isConnected
+                ? ForcedReconnect.Result.CONNECTED
+                : readChannel()
+                        .map(channelAfter ->
+                                ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
+                        .orElse(ForcedReconnect.Result.INCONCLUSIVE);
+    }
+
+    /** Whether this is a connected MariaDB replica that has {@link ServerGateway#limitSemiSyncStopWait} applied. */
+    private boolean logsInWhileStopping(ReplicationChannel currentChannel) {
+        return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && currentChannel.ioThread().isRunning()
+                && ServerFacts.tag(log.state(), source(), Acknowledgers.TAG)
+                        .flatMap(Acknowledgers::parse)
+                        .filter(record ->
+                                record.isGuaranteed() && record.servers().contains(replica.key()))
+                        .isPresent();
+    }
+
+    /** A stop takes milliseconds if the source answers. One that takes much longer than the timeout has another cause. */
+    private static boolean isLoginTimeout(Duration stopTime) {
+        Duration excess = stopTime.minus(ServerGateway.SEMI_SYNC_STOP_WAIT);
+        return !excess.isNegative() && excess.compareTo(MAX_STOP_OVERHEAD) < 0;
+    }
+
+    private boolean isRepointPending() {
+        return permission.get() == Permission.DENIED
+                && log.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(replica.key())
+                        .filter(RepointRules::isPending)
+                        .isPresent();
+    }
+
+    /**
+     * Whether the I/O thread must not be restarted. Either an operator has stopped it since the last probe, or host
+     * names do not resolve, in which case the replica could not reconnect even to a healthy source.
+     */
+    private boolean mustNotRestartIoThread(ReplicationChannel currentChannel) {
+        boolean isStoppedByOperator = currentChannel.ioThread() == ThreadState.STOPPED
+                && !IoThreadStopReason.of(currentChannel).mayBeRestarted();
+        return isStoppedByOperator || gateways.isHostNameUnresolved(replica.key());
+    }
+
+    private void stopIoThread() throws ServerException {
+        try {
+            replica.stopReplication(channel.name(), ReplicationThreads.IO);
+            isUnfinished = true;
+        } catch (ServerException e) {
+            if (e.failure().isUnreachable()) {
+                // The statement may still take effect.
+                isUnfinished = true;
+            }
+            throw e;
+        }
+    }
+
+    private Optional<ReplicationChannel> readChannel() throws ServerException {
+        return replica.readStatus()
+                .channel(channel.name())
+                .filter(currentChannel -> currentChannel.source().equals(source()));
+    }
+
+    private Optional<ReconnectIntent> storedIntent() {
+        return ReconnectIntent.of(log.state(), replica.key());
+    }
+
+    private boolean storeIntent(ReconnectIntent intent) {
+        return commit(new MetadataChange.PutTag(replica.key(), ReconnectIntent.TAG, intent.text()));
+    }
+
+    /** Proposes the change and waits briefly. Returns true only if the change is known to be committed. */
+    private boolean commit(Change change) {
+        return tasks.await(
+                        log.propose(change).handle((outcome, failure) -> failure == null && outcome.isDone()),
+                        COMMIT_TIMEOUT)
+                .orElse(false);
+    }
+}

@@ -1,0 +1,211 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.FormerPrimaries;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.Flag;
+import io.quorate.model.ServerStatus.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps fenced servers and {@linkplain FormerPrimaries former primaries} read-only. Also notices when a former primary
+ * or lost replica has rejoined or has become the primary again.
+ */
+public final class FenceRules {
+
+    private static final Duration UPTIME_PRECISION = Duration.ofMillis(1500);
+
+    private final ServerFacts facts;
+    private final ServerStatus status;
+    private final FenceEvidence evidence;
+
+    private FenceRules(ServerFacts facts, ServerStatus status) {
+        this.facts = facts;
+        this.status = status;
+        this.evidence = new FenceEvidence(status, facts::reachableInstance);
+    }
+
+    /**
+     * Whether these rules apply to a server with this status. A replica that still has to be repointed is handled by
+     * {@link RepointRules}.
+     */
+    public static boolean appliesTo(ServerStatus status) {
+        return status.isUnresolved() && status.state() != State.REPOINT_PENDING;
+    }
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return fenceAfterRestart(facts).or(() -> of(facts).flatMap(FenceRules::nextRepair));
+    }
+
+    private static Optional<ServerRepair> fenceAfterRestart(ServerFacts facts) {
+        return facts.latestValidObservation()
+                .filter(observation -> !facts.failedPrimaryWaitPeriod().isZero()
+                        && FormerPrimaries.hasRestartedWritable(facts.state(), observation))
+                .map(observation -> new ServerRepair.EnforceFence(
+                        facts.status().orElseThrow(),
+                        observation.instance().orElseThrow(),
+                        /* wasChangedBySql= */ false));
+    }
+
+    static Optional<ServerRepair> releaseIfPrimaryAgain(ServerFacts facts) {
+        return of(facts).flatMap(FenceRules::releaseIfPrimaryAgain);
+    }
+
+    private static Optional<FenceRules> of(ServerFacts facts) {
+        return facts.status().filter(FenceRules::appliesTo).map(status -> new FenceRules(facts, status));
+    }
+
+    private Optional<ServerRepair> nextRepair() {
+        Optional<Instance> server = facts.reachableInstance(status.key());
+        if (server.isEmpty()) {
+            // A fence migrated from Quorate's first release expires after AwaitFailedPrimaryHours. If the fence has
+            // not expired yet, make it permanent.
+            return status.has(Flag.MIGRATED) && status.isFenced() && isWithinLegacyFencePeriod()
+                    ? statusChange(Event.FENCE, "")
+                    : releaseIfPrimaryAgain();
+        }
+        if (!server.get().isReadOnly() && (status.isFenced() || status.state() == State.UNVERIFIED)) {
+            return repairForWritableServer(server.get());
+        }
+        return !isRecoveryRunning() && isProbedSinceStatusChange()
+                ? repairForReturnedServer(server.get())
+                : Optional.empty();
+    }
+
+    private Optional<ServerRepair> repairForWritableServer(Instance server) {
+        if (status.state() == State.UNVERIFIED || (status.has(Flag.MIGRATED) && !isWithinLegacyFencePeriod())) {
+            return statusChange(Event.RELEASED, " was writable before the upgrade and is not fenced");
+        }
+        if (facts.failedPrimaryWaitPeriod().isZero()) {
+            return Optional.empty();
+        }
+        Instant serverStartTime = facts.latestValidObservation()
+                .flatMap(Observation::lastChecked)
+                .orElse(facts.now())
+                .minus(server.uptime());
+        boolean wasMadeWritableWithoutRestart = facts.startTimeWhenLastReadOnly()
+                .filter(previousStartTime -> serverStartTime.isBefore(previousStartTime.plus(UPTIME_PRECISION)))
+                .isPresent();
+        return Optional.of(new ServerRepair.EnforceFence(status, server, wasMadeWritableWithoutRestart));
+    }
+
+    private Optional<ServerRepair> repairForReturnedServer(Instance server) {
+        if (status.state() == State.REPLACING) {
+            return resolveUnfinishedFailover(server);
+        }
+        if (evidence.hasRejoined(server, facts.statuses())) {
+            // Do not record the rejoin while an operation holds the server's lock: a clone, for example, may still
+            // restart the server.
+            return facts.state().metadata().maintenances().containsKey(status.key())
+                    ? Optional.empty()
+                    : Optional.of(new ServerRepair.RecordRejoin(
+                            status, server.channel().orElseThrow().source()));
+        }
+        if (status.state() == State.FENCE_PENDING || (status.state() == State.UNVERIFIED && isStandalone(server))) {
+            return statusChange(
+                    Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
+        }
+        return releaseIfPrimaryAgain();
+    }
+
+    private Optional<ServerRepair> resolveUnfinishedFailover(Instance server) {
+        boolean mayBeReplaced = hasCandidateTakenOverReplicas(server) && !hasCandidateStayedReadOnly();
+        // Fencing both servers would keep the failover from being undone when the candidate returns.
+        boolean isWaitingForCandidate = server.isReadOnly()
+                && facts.statuses().isFenced(status.primary())
+                && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
+        return mayBeReplaced && isWaitingForCandidate
+                ? Optional.empty()
+                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(status, mayBeReplaced));
+    }
+
+    /**
+     * Whether the failover ended without trying to make its candidate writable, and no probe has shown a promotion since.
+     * The candidate's replicas are then those that it always had.
+     */
+    private boolean hasCandidateStayedReadOnly() {
+        InstanceKey candidate = status.primary();
+        return facts.state()
+                        .recoveries()
+                        .recovery(status.recoveryUid())
+                        .filter(failover -> !failover.wasAbandoned())
+                        .flatMap(RecoveryRecord::result)
+                        .filter(result -> !result.lostReplicas().contains(candidate))
+                        .isPresent()
+                && Optional.ofNullable(facts.observations().get(candidate))
+                        .flatMap(Observation::instance)
+                        .filter(Instance::isReadOnly)
+                        .isPresent();
+    }
+
+    private Optional<ServerRepair> releaseIfPrimaryAgain() {
+        return status.state() != State.REPLACING
+                        && !isRecoveryRunning()
+                        && !isPrimaryLastProbedBeforeFailover()
+                        && evidence.isPrimaryAgain(
+                                facts.policy(status).promotion().appliesMySqlPromotion())
+                ? Optional.of(new ServerRepair.ReleasePrimary(status))
+                : Optional.empty();
+    }
+
+    /** Such a probe still shows the successor as a replica of this server. */
+    private boolean isPrimaryLastProbedBeforeFailover() {
+        return !status.primary().equals(status.key())
+                && Optional.ofNullable(facts.observations().get(status.primary()))
+                        .flatMap(Observation::lastSeen)
+                        .flatMap(seenAt ->
+                                facts.state().recoveries().failoverStart(status).filter(seenAt::isBefore))
+                        .isPresent();
+    }
+
+    private Optional<ServerRepair> statusChange(Event event, String messageSuffix) {
+        return Optional.of(new ServerRepair.ChangeStatus(status, event, messageSuffix));
+    }
+
+    /**
+     * Whether {@code AwaitFailedPrimaryHours} has not yet passed since the status was set. The first release of Quorate
+     * fenced an old primary only for that long.
+     */
+    private boolean isWithinLegacyFencePeriod() {
+        return facts.now().isBefore(status.since().plus(facts.failedPrimaryWaitPeriod()));
+    }
+
+    private boolean isRecoveryRunning() {
+        return Claims.recoveryOn(facts.state(), status.failed()).isPresent();
+    }
+
+    private boolean isProbedSinceStatusChange() {
+        return facts.latestValidObservation()
+                .flatMap(Observation::lastSeen)
+                .filter(lastSeenAt -> !lastSeenAt.isBefore(status.since()))
+                .isPresent();
+    }
+
+    /** A primary that was hung still lists its former replicas for a while. */
+    private boolean hasCandidateTakenOverReplicas(Instance oldPrimary) {
+        InstanceKey source = status.primary();
+        List<InstanceKey> formerReplicas = facts.state()
+                .recoveries()
+                .recovery(status.recoveryUid())
+                .map(failover -> failover.failure().replicas())
+                .orElse(List.of());
+        return facts.observations().values().stream()
+                .filter(observation ->
+                        observation.isLastCheckValid() && observation.upstream().equals(Optional.of(source)))
+                .filter(observation -> oldPrimary.replicas().isEmpty() || formerReplicas.contains(observation.key()))
+                .anyMatch(observation -> facts.state().fleet().known().contains(observation.key()));
+    }
+
+    private static boolean isStandalone(Instance server) {
+        return !server.isReplica() && server.replicas().isEmpty();
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Topology;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Cleans up after a Quorate process that stopped a replica's I/O thread or lowered its {@code replica_net_timeout}, and
+ * then died.
+ */
+final class ReconnectRules {
+
+    /**
+     * How old the {@link OriginalNetTimeout} tag must be before {@code replica_net_timeout} is restored. The delay
+     * gives the step that lowered the timeout, if it is still running, time to restore the value and remove the tag.
+     */
+    private static final Duration RESTORE_DELAY = Duration.ofSeconds(3);
+
+    private ReconnectRules() {}
+
+    /**
+     * Finishes a forced reconnect that another process began, as shown by the replica's {@link ReconnectIntent} tag.
+     * If the server has been promoted in the
+     * meantime, it has no channel, and keeps the tag until it replicates again.
+     */
+    static Optional<ServerRepair> finishOrphanedReconnect(ServerFacts facts) {
+        return ReconnectIntent.of(facts.state(), facts.key())
+                .filter(intent -> !facts.activity().isReconnecting(facts.key()))
+                .filter(intent -> clusterIfChangesAllowed(facts).isPresent())
+                .flatMap(intent -> facts.latestValidObservation()
+                        .flatMap(observation -> channelOf(facts, observation, intent.source())))
+                .map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel));
+    }
+
+    /**
+     * The replica's channel from the given source. If the replica has another source by now, returns its main channel,
+     * because the timeout must still be restored and the tag removed. A probe that is older than the tag may show a former source.
+     */
+    private static Optional<ReplicationChannel> channelOf(
+            ServerFacts facts, Observation observation, InstanceKey source) {
+        return observation.fullInstance().stream()
+                .flatMap(replica -> replica.channels().stream())
+                .filter(channel -> channel.source().equals(source))
+                .findFirst()
+                .or(() -> facts.probedSince(facts.key(), facts.tagFirstSeenAt(ReconnectIntent.TAG))
+                        .flatMap(replica -> observation.channel()));
+    }
+
+    static Optional<ServerRepair> restoreNetTimeout(ServerFacts facts) {
+        return facts.tag(OriginalNetTimeout.TAG)
+                .flatMap(OriginalNetTimeout::parse)
+                .filter(seconds -> !facts.now()
+                        .isBefore(facts.tagFirstSeenAt(OriginalNetTimeout.TAG).plus(RESTORE_DELAY)))
+                .filter(seconds -> facts.latestValidObservation().isPresent()
+                        && !facts.activity().isBeingMoved(facts.key())
+                        && !facts.activity().isReconnecting(facts.key()))
+                .flatMap(seconds -> clusterIfChangesAllowed(facts))
+                .filter(cluster -> Claims.recoveryIn(facts.state(), cluster).isEmpty())
+                .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key()));
+    }
+
+    private static Optional<Topology> clusterIfChangesAllowed(ServerFacts facts) {
+        return facts.topology()
+                .filter(cluster -> !facts.isInMaintenance()
+                        && !facts.policy(cluster).scope().isObserveOnly());
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Rejoins old primaries and lost replicas when they return, if the cluster's policy says so. An old primary that a
+ * takeover failed to attach rejoins under every policy. A server gets only one automatic rejoin per recovery, and the
+ * outcome is stored in its status. A server that an operator has made writable, repointed or downtimed is left alone.
+ */
+final class RejoinRules {
+
+    private RejoinRules() {}
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        // A server with an unfinished copy may have lost its data but not its GTIDs, so it must not simply rejoin.
+        Optional<String> pendingCopy = facts.tag(PendingCopy.TAG);
+        if (pendingCopy.isPresent()) {
+            return facts.isDowntimedByOperator() ? Optional.empty() : FinishCopy.nextRepair(facts, pendingCopy.get());
+        }
+        return facts.status()
+                .flatMap(status -> recoveryAwaitingRejoin(
+                                status, facts.state().recoveries(), facts.failedPrimaryWaitPeriod(), facts.now())
+                        .flatMap(recovery -> facts.latestValidObservation()
+                                .flatMap(observation -> nextRepair(facts, status, recovery, observation))));
+    }
+
+    /**
+     * The recovery that replaced this server or failed to repoint it; empty if the server may no longer rejoin
+     * automatically.
+     *
+     * @param rejoinPeriod the period after the recovery's end in which a server may rejoin automatically; zero
+     *     disables automatic rejoin
+     */
+    static Optional<RecoveryRecord> recoveryAwaitingRejoin(
+            ServerStatus status, RecoveryHistory history, Duration rejoinPeriod, Instant now) {
+        if (rejoinPeriod.isZero() || !status.isLeftBehind() || status.has(ServerStatus.Flag.REJOIN_REFUSED)) {
+            return Optional.empty();
+        }
+        return history.recovery(status.recoveryUid())
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().isPresent())
+                .filter(recovery -> recovery.ended()
+                        .filter(endedAt -> now.isBefore(endedAt.plus(rejoinPeriod)))
+                        .isPresent());
+    }
+
+    private static Optional<ServerRepair> nextRepair(
+            ServerFacts facts, ServerStatus status, RecoveryRecord recovery, Observation observation) {
+        Instant recoveryEndedAt = recovery.ended().orElseThrow();
+        RejoinMode rejoinMode = facts.policy(status).lostServers().rejoinMode();
+        boolean isUnfinishedTakeover = recovery.isPlanned()
+                && recovery.result().orElseThrow().lostReplicas().contains(status.key());
+        if (facts.areRecoveriesDisabled()
+                || (rejoinMode == RejoinMode.NEVER && !isUnfinishedTakeover)
+                || observation.lastChecked().filter(recoveryEndedAt::isBefore).isEmpty()) {
+            return Optional.empty();
+        }
+        Instance server = observation.instance().orElseThrow();
+        InstanceKey failedPrimary = recovery.failure().key();
+        Optional<InstanceKey> source =
+                server.channel().filter(ReplicationChannel::isReplicating).map(ReplicationChannel::source);
+        boolean replicatesFromFailedPrimary =
+                source.filter(failedPrimary::equals).isPresent();
+        if (source.isPresent() && !replicatesFromFailedPrimary) {
+            // The server already replicates from another source. FenceRules records the rejoin.
+            return Optional.empty();
+        }
+        Optional<Member> primary =
+                facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
+        if (!isUnchangedSinceRecovery(status, failedPrimary, server)
+                || isAnotherServer(facts, server)
+                || facts.isDowntimedByOperator()
+                || primary.filter(member -> acceptsReplicas(member, facts.now()))
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new ServerRepair.RejoinServer(
+                status, replicatesFromFailedPrimary, recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod())));
+    }
+
+    /** A former primary that was restored with all its recorded transactions may be attached, though never erased. */
+    private static boolean isAnotherServer(ServerFacts facts, Instance server) {
+        LastKnownServer recorded = facts.state().fleet().lastKnown().get(facts.key());
+        return recorded != null && recorded.isReplacedBy(server);
+    }
+
+    /**
+     * Whether the server is still as the recovery left it: an old primary is read-only, and a lost replica still has
+     * the failed primary as its source.
+     */
+    private static boolean isUnchangedSinceRecovery(ServerStatus status, InstanceKey failedPrimary, Instance server) {
+        return status.failed().equals(status.key())
+                ? server.isReadOnly()
+                : server.channel()
+                        .map(channel -> channel.source().reattached())
+                        .filter(failedPrimary::equals)
+                        .isPresent();
+    }
+
+    /**
+     * Whether servers may rejoin below this primary. A read-only primary does not qualify, because an operator may have
+     * promoted yet another server without Quorate.
+     */
+    private static boolean acceptsReplicas(Member primary, Instant now) {
+        return primary.annotations().clusterDowntimeAt(now).isEmpty()
+                && primary.isLastCheckValid()
+                && primary.instance().filter(server -> !server.isReadOnly()).isPresent();
+    }
+}

@@ -1,0 +1,105 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.SemiSyncSettings;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The background repairs, in order of precedence.
+ *
+ * <p>To add a repair, write a function from {@link ServerFacts} to a {@link ServerRepair} and list it in {@link Rule}
+ * and {@link #nextRepair}. Most repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with
+ * {@link Trigger#PROBE} runs for every probe in the fleet, so it must do its cheap tests (observation, status, tag)
+ * before it looks up a topology or a policy.
+ */
+public final class RepairRules {
+
+    /** The server tags that mark a change that Quorate has yet to finish or undo. */
+    public static final List<String> UNFINISHED_WORK_TAGS = List.of(
+            ReconnectIntent.TAG,
+            OriginalNetTimeout.TAG,
+            IsolationFence.TAG,
+            SemiSyncSettings.PENDING_TAG,
+            ReservedTags.REPLACED_SOURCE_TAG);
+
+    /** The event that causes a rule to be evaluated. */
+    public enum Trigger {
+        /** An observation of the server. The rule sees each observation at most once. */
+        PROBE,
+        /**
+         * As {@link #PROBE}, for a rule that examines the whole cluster. In a large fleet, the observation of an
+         * unchanged replica does not count; its primary is probed just as often.
+         */
+        CLUSTER_PROBE,
+        /** An observation of the cluster's current primary, as recorded in the server's status. */
+        PRIMARY_PROBE,
+        /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or a pending repoint. */
+        TIMER
+    }
+
+    /** A server has at most one running repair in each queue. */
+    public enum Queue {
+        /** Fencing has its own queue, because it must not wait for a lock, a recovery or a clone. */
+        FENCE,
+        OTHER
+    }
+
+    public enum Rule {
+        FENCE(Queue.FENCE, Trigger.PROBE),
+        RELEASE_IF_PRIMARY_AGAIN(Queue.FENCE, Trigger.PRIMARY_PROBE),
+        FINISH_RECONNECT(Queue.OTHER, Trigger.TIMER),
+        RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
+        END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
+        REPOINT(Queue.OTHER, Trigger.TIMER),
+        UNDO(Queue.OTHER, Trigger.PROBE),
+        REJOIN(Queue.OTHER, Trigger.PROBE),
+        REPLACED_SOURCE(Queue.OTHER, Trigger.PROBE),
+        WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
+        REPAIR_REPLICATION(Queue.OTHER, Trigger.PROBE),
+        SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
+        DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
+        ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
+        DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE);
+
+        private final Queue queue;
+        private final Trigger trigger;
+
+        Rule(Queue queue, Trigger trigger) {
+            this.queue = queue;
+            this.trigger = trigger;
+        }
+
+        public Queue queue() {
+            return queue;
+        }
+
+        public Trigger trigger() {
+            return trigger;
+        }
+    }
+
+    private RepairRules() {}
+
+    /** The repair that the rule asks for; empty if the server is as intended, or must be left alone for now. */
+    public static Optional<ServerRepair> nextRepair(Rule rule, ServerFacts facts) {
+        return switch (rule) {
+            case FENCE -> FenceRules.nextRepair(facts);
+            case RELEASE_IF_PRIMARY_AGAIN -> FenceRules.releaseIfPrimaryAgain(facts);
+            case FINISH_RECONNECT -> ReconnectRules.finishOrphanedReconnect(facts);
+            case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
+            case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
+            case REPOINT -> RepointRules.nextRepair(facts);
+            case UNDO -> UndoRules.nextRepair(facts);
+            case REJOIN -> RejoinRules.nextRepair(facts);
+            case REPLACED_SOURCE -> ReplacedSourceRule.nextRepair(facts);
+            case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
+            case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
+            case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
+            case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
+            case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
+            case DURABILITY -> DurabilityRules.nextRepair(facts);
+        };
+    }
+}

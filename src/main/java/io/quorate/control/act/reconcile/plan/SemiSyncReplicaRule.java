@@ -1,0 +1,136 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.control.act.operations.plan.OperationScope;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.SingleServerOperation;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.PendingRestart;
+import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncVerdict;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Disables source-side semi-sync on a replica whose applier would wait for acknowledgements that no server can send.
+ * Applies only to clusters with automatic failover, and to servers that a job has just restarted.
+ */
+final class SemiSyncReplicaRule {
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+    private SemiSyncReplicaRule() {}
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return facts.latestValidObservation()
+                .filter(SemiSyncReplicaRule::isApplierBlocked)
+                .flatMap(observation -> facts.topology())
+                .filter(cluster -> isAllowed(facts, cluster) && isSourceSemiSyncUnneeded(facts.key(), cluster))
+                .map(cluster -> repair(facts.key()));
+    }
+
+    private static boolean isAllowed(ServerFacts facts, Topology cluster) {
+        RecoveryPolicy.Scope scope = facts.policy(cluster).scope();
+        boolean hasAutomaticFailover =
+                scope.primaryFilter().matches(cluster.name(), facts.clusters().aliasOf(facts.key()))
+                        && !facts.areRecoveriesDisabled();
+        return !scope.isObserveOnly()
+                && (hasAutomaticFailover || facts.tag(PendingRestart.TAG).isPresent())
+                // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
+                // them as successful.
+                && !facts.statuses().isFenced(facts.key())
+                // A job that has restarted the server waits for it to catch up.
+                && cluster.member(facts.key())
+                        .filter(member -> !member.annotations().isInMaintenanceAt(facts.now())
+                                && member.downtimeAt(facts.now())
+                                        .map(Downtime::isSetByJob)
+                                        .orElse(true))
+                        .isPresent();
+    }
+
+    private static ServerRepair repair(InstanceKey key) {
+        return new ServerRepair.RunOperation(
+                new Repair(key),
+                "ReplicaWaitsForSemiSync",
+                RETRY_DELAY,
+                new ServerRepair.LogMessages(
+                        "Disabled source-side semi-sync on replica " + key + ", where it blocked the applier;"
+                                + " remove the setting from its option file and persisted variables",
+                        true,
+                        "Source-side semi-sync stays enabled on replica " + key,
+                        "Failed to disable source-side semi-sync on replica " + key + "; retrying"),
+                Optional.empty());
+    }
+
+    /**
+     * Whether the server is not a co-primary and has no semi-sync replica of its own. A semi-sync replica counts even
+     * while it is disconnected.
+     */
+    private static boolean isSourceSemiSyncUnneeded(InstanceKey key, Topology topology) {
+        return !topology.isAncestor(key, key)
+                && topology.replicasOf(key).stream()
+                        .flatMap(replica -> replica.instance().stream())
+                        .noneMatch(replica -> replica.semiSync().replicaEnabled());
+    }
+
+    /**
+     * Whether the server is a read-only replica whose applier waits for acknowledgements. A writable server is
+     * excluded, because there semi-sync also protects the commits of clients.
+     */
+    private static boolean isApplierBlocked(Observation observation) {
+        return observation.isLastCheckValid()
+                && observation
+                        .instance()
+                        .filter(SemiSyncVerdict::blocksApplier)
+                        .filter(server ->
+                                server.isReadOnly() && server.semiSync().sourceClients() == 0)
+                        .isPresent();
+    }
+
+    /** Disables source-side semi-sync, if a new probe shows that the applier is still blocked. */
+    private record Repair(InstanceKey key) implements SingleServerOperation {
+
+        private SwitchSemiSync disableOperation() {
+            return new SwitchSemiSync(key, Step.SetSemiSync.Side.SOURCE, false);
+        }
+
+        @Override
+        public String name() {
+            return disableOperation().name();
+        }
+
+        @Override
+        public String describe() {
+            return disableOperation().describe();
+        }
+
+        @Override
+        public OperationScope scope(Topology knownTopology) {
+            return OperationScope.changing(namedServers())
+                    .alsoProbing(knownTopology.replicasOf(key).stream()
+                            .map(Member::key)
+                            .toList());
+        }
+
+        @Override
+        public PlanningResult plan(PlanContext planContext) {
+            boolean isStillBlocked = planContext
+                    .member(key)
+                    .filter(member -> isApplierBlocked(member.observation()))
+                    .isPresent();
+            return isStillBlocked && isSourceSemiSyncUnneeded(key, planContext.topology())
+                    ? disableOperation().plan(planContext)
+                    : Refusal.of(
+                            RefusalCode.TOPOLOGY_CHANGED,
+                            key + " is no longer a read-only replica whose applier is blocked by semi-sync");
+        }
+    }
+}

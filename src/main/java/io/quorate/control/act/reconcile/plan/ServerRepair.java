@@ -1,0 +1,125 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RepairProgress;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A repair that a rule requests for one server. The facts on which the rule based its decision may be outdated, so the
+ * code that carries out the repair checks them again.
+ */
+public sealed interface ServerRepair {
+
+    /**
+     * A repair of a server that a recovery has fenced or left behind. The repair is dropped if the server's status has
+     * changed since.
+     */
+    sealed interface FenceRepair extends ServerRepair {
+        ServerStatus status();
+    }
+
+    /**
+     * Sets a fenced server read-only.
+     *
+     * @param wasChangedBySql whether an SQL statement, rather than a restart, made the server writable
+     */
+    record EnforceFence(ServerStatus status, Instance server, boolean wasChangedBySql) implements FenceRepair {}
+
+    /** @param messageSuffix appended to the server's name to form the timeline entry; empty for no entry */
+    record ChangeStatus(ServerStatus status, ServerStatus.Event event, String messageSuffix) implements FenceRepair {}
+
+    /** Decides the status of a primary whose recovery ended without a successor. */
+    record ResolveUnfinishedFailover(ServerStatus status, boolean candidateHasReplicas) implements FenceRepair {}
+
+    /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
+    record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}
+
+    /** Ends the fence of a server that an operator has made the primary again. */
+    record ReleasePrimary(ServerStatus status) implements FenceRepair {}
+
+    /** Finishes a forced reconnect that another process began. */
+    record FinishReconnect(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
+
+    record RestoreNetTimeout(InstanceKey replica) implements ServerRepair {}
+
+    /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
+    record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
+
+    /** Makes one attempt to repoint a replica that could not be repointed during the recovery. */
+    record Repoint(ServerStatus status, RecoveryRecord recovery) implements ServerRepair {}
+
+    /**
+     * Attaches a former primary or lost replica to the current primary once the server is reachable again.
+     *
+     * @param replicatesFromFailedPrimary whether it is a lost replica that has reconnected to the failed primary
+     * @param deadline no clone starts after this time
+     */
+    record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
+            implements ServerRepair {}
+
+    /**
+     * Brings the semi-sync settings of the server's whole cluster to what its policy declares.
+     *
+     * @param canWait whether the work may be left to a later probe while many other clusters are worked on
+     */
+    record MaintainDurability(SemiSyncCluster cluster, boolean canWait) implements ServerRepair {}
+
+    /**
+     * Makes one attempt to repair a replica, unless a backup holds a lock on it.
+     *
+     * @param progress the progress before this attempt
+     * @param retryDelay the minimum time until the rule's next repair of this server, if the attempt is not made
+     */
+    record RepairReplication(ReplicaRepair operation, RepairProgress progress, Duration retryDelay)
+            implements ServerRepair {}
+
+    record StoreRepairProgress(InstanceKey replica, RepairProgress progress) implements ServerRepair {}
+
+    /**
+     * Runs the repair only once the rule has returned the same subject at each evaluation for the whole period. A new
+     * leader starts the period again.
+     */
+    record AfterGracePeriod(String subject, Duration period, ServerRepair repair) implements ServerRepair {}
+
+    /** Completes or rolls back a takeover that ended while one of its two servers did not answer. */
+    record ResumeTakeover(RecoveryRecord takeover, Duration retryDelay) implements ServerRepair {}
+
+    /** Records a finished undo in the timeline, and removes its tag. */
+    record FinishUndo(InstanceKey server, String message) implements ServerRepair {}
+
+    record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
+
+    /**
+     * Runs an operation, which locks the server, probes it again and gives way to recoveries.
+     *
+     * @param lockOwner the owner of the lock
+     * @param retryDelay the minimum time until the rule's next repair of this server
+     * @param onSuccess runs after the operation has succeeded
+     */
+    record RunOperation(
+            Operation operation,
+            String lockOwner,
+            Duration retryDelay,
+            LogMessages messages,
+            Optional<ServerRepair> onSuccess)
+            implements ServerRepair {}
+
+    /**
+     * What to log for each outcome of an operation.
+     *
+     * @param logsSuccessAsWarning whether to log a success as a warning, because an operator should still check the
+     *     server
+     * @param refusalMessage the message for a refusal; the reason is appended
+     */
+    record LogMessages(
+            String successMessage, boolean logsSuccessAsWarning, String refusalMessage, String failureMessage) {}
+}

@@ -1,0 +1,52 @@
+package io.quorate.control.act.recovery.plan;
+
+import io.quorate.model.Blockage;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How far one replica has replicated, read after its I/O thread was stopped.
+ *
+ * @param executed empty if the server has no GTIDs or did not report them
+ * @param blockage empty if nothing is known to block the replica
+ */
+public record ReplicaPosition(
+        InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed, Optional<Blockage> blockage) {
+
+    public ReplicaPosition {
+        channels = List.copyOf(channels);
+    }
+
+    /** Creates the position of a replica that is not blocked. */
+    public ReplicaPosition(InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed) {
+        this(key, channels, executed, Optional.empty());
+    }
+
+    public ReplicaPosition withBlockage(Blockage cause) {
+        return new ReplicaPosition(key, channels, executed, Optional.of(cause));
+    }
+
+    /**
+     * The measured state of the channel with the same name as the given channel. Returns the argument if no such
+     * channel was measured.
+     */
+    public ReplicationChannel channel(ReplicationChannel probedChannel) {
+        return channels.stream()
+                .filter(c -> c.name().equals(probedChannel.name()))
+                .findFirst()
+                .orElse(probedChannel);
+    }
+
+    /** The position according to a regular probe. The I/O thread may still be running, so the position is not final. */
+    public static ReplicaPosition of(Instance instance) {
+        return new ReplicaPosition(
+                instance.key(),
+                instance.channels(),
+                instance.gtid().executed(),
+                instance.impairments().blockage());
+    }
+}

@@ -1,0 +1,53 @@
+package io.quorate.control.act.recovery.plan.adjustment;
+
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.SettingRule;
+import io.quorate.model.Topology;
+import java.util.List;
+import java.util.Optional;
+
+/** A {@link WritabilityAdjustment} for a primary that was writable until it restarted, and has kept all its commits. */
+record Reopening(InstanceKey key) implements Adjustment {
+
+    @Override
+    public List<InstanceKey> serversToProbe(Topology knownTopology) {
+        return new WritabilityAdjustment(key).serversToProbe(knownTopology);
+    }
+
+    @Override
+    public PlanningResult plan(PlanContext planContext) {
+        return planContext
+                .requireReachable(key)
+                .check(primary ->
+                        findObjection(primary, planContext).map(reason -> Refusal.of(RefusalCode.WRONG_STATE, reason)))
+                .plan(primary -> new WritabilityAdjustment(key).plan(planContext));
+    }
+
+    private Optional<String> findObjection(Instance primary, PlanContext planContext) {
+        Member member = planContext.member(key).orElseThrow();
+        if (!member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG)) {
+            return Optional.of(
+                    key + " was not set read-only by a restart; RecoverNonWriteableMaster enables its recovery");
+        }
+        boolean syncsCommits = SettingRule.DURABILITY.stream()
+                .allMatch(rule -> primary.settings()
+                        .value(rule.variable())
+                        .filter(rule::accepts)
+                        .isPresent());
+        if (syncsCommits) {
+            return Optional.empty();
+        }
+        return planContext.replicasOf(key).stream()
+                .filter(replica -> !replica.isLastCheckValid())
+                .findFirst()
+                .map(replica -> key + " does not sync every commit, so the unreachable " + replica.key()
+                        + " may hold commits that the restart has lost; bring that replica back, or run set-writeable");
+    }
+}

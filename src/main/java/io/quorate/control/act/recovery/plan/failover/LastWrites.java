@@ -1,0 +1,60 @@
+package io.quorate.control.act.recovery.plan.failover;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.gtid.GtidSet;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The transactions that a primary had written as of {@code readAt}.
+ *
+ * @param executed empty without GTIDs
+ * @param binlogEnd the end of its binary log; empty if it has none
+ * @param isFinal whether the failover had stopped the primary's writes, so that these include every acknowledged commit
+ */
+public record LastWrites(
+        Optional<GtidSet> executed, Optional<BinlogCoordinates> binlogEnd, Instant readAt, boolean isFinal) {
+
+    /** From the primary's last successful probe; empty if there was none. */
+    static Optional<LastWrites> of(Observation lastObservation) {
+        return lastObservation
+                .instance()
+                .flatMap(primary -> lastObservation
+                        .lastSeen()
+                        .map(probeStartedAt -> of(primary, probeStartedAt.plus(lastObservation.latency()))));
+    }
+
+    private static LastWrites of(Instance primary, Instant readAt) {
+        return new LastWrites(
+                primary.gtid().executed(),
+                Optional.of(primary.binaryLog().coordinates()),
+                readAt,
+                /* isFinal= */ false);
+    }
+
+    /**
+     * The writes in a form that can be compared with a replica's progress. Purged transactions are omitted unless a
+     * replica uses GTID positioning, because a replica restored from a backup may have them without listing them.
+     */
+    Optional<ReplicationProgress> progress(Member primary, CandidateSet replicas) {
+        if (replicas.areComparedByCoordinates()) {
+            return binlogEnd
+                    .filter(coordinates -> !coordinates.isEmpty())
+                    .map(coordinates -> new ReplicationProgress.BinlogPosition(primary.key(), coordinates));
+        }
+        return replicas.candidates().stream()
+                        .anyMatch(replica -> replica.channel().usesGtid())
+                ? executed.map(ReplicationProgress.Transactions::new)
+                : unpurgedGtids(primary);
+    }
+
+    Optional<ReplicationProgress> unpurgedGtids(Member primary) {
+        Optional<GtidSet> purged =
+                primary.instance().flatMap(instance -> instance.gtid().purged());
+        return executed.map(executedGtids -> purged.map(executedGtids::subtract).orElse(executedGtids))
+                .map(ReplicationProgress.Transactions::new);
+    }
+}

@@ -1,0 +1,285 @@
+package io.quorate.control.act.recovery.plan.failover;
+
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The input of a failover plan.
+ *
+ * @param topology the cluster as it was when the failure was diagnosed
+ * @param failed the dead primary; a member of the topology
+ * @param designatedSuccessor the replica that an operator wants promoted; empty to let the rules decide
+ * @param reprobedPositions replicas that were probed again after the diagnosis, before any change; may be empty
+ * @param stoppedByRecovery replicas that an interrupted recovery stopped, as opposed to an operator
+ * @param otherCoPrimary empty if the failed server has no source
+ * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
+ *     last probe is known
+ */
+public record PrimaryFailure(
+        Topology topology,
+        InstanceKey failed,
+        Optional<InstanceKey> designatedSuccessor,
+        Map<InstanceKey, ReplicaPosition> reprobedPositions,
+        Set<InstanceKey> stoppedByRecovery,
+        Optional<InstanceKey> otherCoPrimary,
+        Optional<LastWrites> finalWrites,
+        RecentTakeovers takeovers) {
+
+    public PrimaryFailure {
+        reprobedPositions = Map.copyOf(reprobedPositions);
+        stoppedByRecovery = Set.copyOf(stoppedByRecovery);
+
+        if (topology.member(failed).isEmpty()) {
+            throw new IllegalArgumentException(failed + " is not in the cluster " + topology.name());
+        }
+    }
+
+    /** Creates a failure whose replicas have not been probed again since the diagnosis. */
+    public PrimaryFailure(Topology topology, InstanceKey failed, Optional<InstanceKey> designatedSuccessor) {
+        this(
+                topology,
+                failed,
+                designatedSuccessor,
+                Map.of(),
+                Set.of(),
+                Optional.empty(),
+                Optional.empty(),
+                RecentTakeovers.NONE);
+    }
+
+    public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                Set.copyOf(replicas),
+                otherCoPrimary,
+                finalWrites,
+                takeovers);
+    }
+
+    /** @param recoveries the whole recovery history */
+    public PrimaryFailure withRecentTakeovers(
+            List<RecoveryRecord> recoveries, Map<InstanceKey, ServerStatus> statuses) {
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                RecentTakeovers.of(topology, failedMember(), recoveries, statuses));
+    }
+
+    public PrimaryFailure withTopology(Topology newTopology) {
+        return new PrimaryFailure(
+                newTopology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                takeovers);
+    }
+
+    public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                positions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                takeovers);
+    }
+
+    /**
+     * A copy whose {@code reprobedPositions} are taken from the topology, so that the replicas count as probed after
+     * the failure. Use this only for a real failure, not for a simulated one.
+     */
+    public PrimaryFailure withReprobedPositionsFromTopology() {
+        Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
+        OrphanedReplicas.reachable(topology, failed)
+                .forEach(member -> member.instance().ifPresent(i -> positions.put(i.key(), ReplicaPosition.of(i))));
+        return withReprobedPositions(positions);
+    }
+
+    /** Adds what was read from the primary after it was set read-only. */
+    public PrimaryFailure withLastWrites(LastWrites lastWrites) {
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                Optional.of(lastWrites),
+                takeovers);
+    }
+
+    /**
+     * A copy that treats the failed server as a co-primary. The other co-primary becomes the designated successor if
+     * it is already writable, or if the policy requires its promotion. A successor that an operator named takes
+     * precedence.
+     *
+     * <p>That rule does not apply if the other co-primary failed earlier, was replaced and has not returned. The failed
+     * server was then the only primary, and the best replica is promoted.
+     *
+     * @param recoveries the whole recovery history
+     */
+    public PrimaryFailure asCoPrimaryFailure(RecoveryPolicy policy, List<RecoveryRecord> recoveries) {
+        Optional<Member> coPrimaryMember =
+                topology.sourceOf(failed).filter(member -> !FormerCoPrimary.isReplacedBy(member, failed, recoveries));
+        boolean isWritable = coPrimaryMember
+                .flatMap(Member::instance)
+                .filter(instance -> !instance.isReadOnly())
+                .isPresent();
+        boolean mustTakeOver = policy.otherFailures().mustPromoteOtherCoPrimary() || isWritable;
+        Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
+        Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
+        return new PrimaryFailure(
+                topology, failed, requiredSuccessor, reprobedPositions, stoppedByRecovery, key, finalWrites, takeovers);
+    }
+
+    /** The other co-primary, if it is writable and a different server is to be promoted. */
+    Optional<InstanceKey> writableOtherCoPrimary() {
+        return otherCoPrimary
+                .filter(key -> designatedSuccessor.isPresent() && !designatedSuccessor.equals(otherCoPrimary))
+                .filter(key -> topology.member(key)
+                        .filter(Member::isLastCheckValid)
+                        .flatMap(Member::instance)
+                        .filter(instance -> !instance.isReadOnly())
+                        .isPresent());
+    }
+
+    /** Whether the replica may rightly have written transactions that the failed server's last probe lacks. */
+    boolean wasWriterSinceLastProbe(InstanceKey replica) {
+        return isOtherCoPrimary(replica) || takeovers.demotedPrimaries().contains(replica);
+    }
+
+    boolean isOtherCoPrimary(InstanceKey key) {
+        return otherCoPrimary.equals(Optional.of(key));
+    }
+
+    /**
+     * Whether the designated successor is the other co-primary, as the co-primary rule requires, rather than a replica
+     * of an operator's choice. The lag limit then cannot be overridden.
+     */
+    boolean isDesignatedByCoPrimaryRule() {
+        return otherCoPrimary.isPresent() && designatedSuccessor.equals(otherCoPrimary);
+    }
+
+    Member failedMember() {
+        return topology.member(failed).orElseThrow();
+    }
+
+    /** Everything that the failed server is known to have written; empty if it was never reached. */
+    Optional<LastWrites> lastWrites() {
+        return finalWrites.or(() -> LastWrites.of(failedMember().observation()));
+    }
+
+    /**
+     * Whether the replica has received everything that the failed server is known to have written; false if that is
+     * unknown.
+     */
+    public boolean areAllWritesReceivedBy(ReplicaPosition replica) {
+        CandidateSet singleCandidateSet = CandidateSet.of(this, Map.of(replica.key(), replica));
+        return lastWrites()
+                .flatMap(writes -> writes.progress(failedMember(), singleCandidateSet))
+                .filter(primaryProgress -> singleCandidateSet.candidates().stream()
+                        .flatMap(candidate -> candidate.receivedProgress().stream())
+                        .anyMatch(received -> received.covers(primaryProgress)))
+                .isPresent();
+    }
+
+    /**
+     * The server whose binary log the channel reads. A binlog server relays the log of its own source, with the same
+     * file names.
+     */
+    InstanceKey binlogOwnerOf(ReplicationChannel channel) {
+        InstanceKey binlogOwner = channel.source().reattached();
+        Set<InstanceKey> visited = new HashSet<>();
+        while (visited.add(binlogOwner) && isBinlogServer(binlogOwner)) {
+            binlogOwner = topology.sourceOf(binlogOwner).map(Member::key).orElse(binlogOwner);
+        }
+        return binlogOwner;
+    }
+
+    private boolean isBinlogServer(InstanceKey key) {
+        return topology.member(key)
+                .flatMap(Member::instance)
+                .map(Instance::isBinlogServer)
+                .orElse(false);
+    }
+
+    /** Whether every reachable replica was probed after the failure, and none was connected to its source. */
+    boolean areAllReplicasDisconnected() {
+        return OrphanedReplicas.reachable(topology, failed).stream()
+                .flatMap(member -> member.instance().stream())
+                .allMatch(replica -> reprobedPositions.containsKey(replica.key())
+                        && replica.channel()
+                                .filter(channel -> !latestPosition(replica)
+                                        .channel(channel)
+                                        .ioThread()
+                                        .isRunning())
+                                .isPresent());
+    }
+
+    /** The replica's most recently read position. */
+    ReplicaPosition latestPosition(Instance replica) {
+        return reprobedPositions.getOrDefault(replica.key(), ReplicaPosition.of(replica));
+    }
+
+    /**
+     * Whether an operator has stopped the replica, according to the latest probe. If only the I/O thread has stopped
+     * since the diagnosis, the cause is taken to be a reconnect that Quorate forced.
+     */
+    boolean isStoppedByOperator(Instance replica, ReplicationChannel channel) {
+        if (stoppedByRecovery.contains(replica.key())) {
+            return false;
+        }
+        ReplicationChannel currentChannel = latestPosition(replica).channel(channel);
+        boolean isForcedReconnectRuledOut =
+                channel.isStoppedByOperator() || currentChannel.sqlThread() == ThreadState.STOPPED;
+        return currentChannel.isStoppedByOperator() && isForcedReconnectRuledOut;
+    }
+
+    /**
+     * A replica that proves the primary alive: its I/O thread was disconnected at the diagnosis and is connected now. A
+     * replica that stayed connected proves nothing, because it may not have noticed the failure yet.
+     */
+    public Optional<InstanceKey> reconnectedReplica() {
+        return OrphanedReplicas.reachable(topology, failed).stream()
+                .filter(member -> member.instance().map(this::isReconnected).orElse(false))
+                .map(Member::key)
+                .findFirst();
+    }
+
+    private boolean isReconnected(Instance replica) {
+        return replica.channel()
+                .filter(channel -> !channel.ioThread().isRunning())
+                .map(channel -> latestPosition(replica).channel(channel))
+                .filter(currentChannel -> currentChannel.ioThread().isRunning()
+                        && currentChannel.source().equals(failed))
+                .isPresent();
+    }
+}

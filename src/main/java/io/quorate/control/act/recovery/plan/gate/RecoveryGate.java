@@ -1,0 +1,391 @@
+package io.quorate.control.act.recovery.plan.gate;
+
+import io.quorate.base.text.ShellWord;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
+import io.quorate.model.WallTime;
+import io.quorate.model.claims.Claim;
+import io.quorate.model.claims.ClaimPriority;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether a recovery may start. An operator's command is stopped only by a running recovery, a disabled
+ * recovery type, observe-only mode or a fence on the server. An automatic recovery also obeys the global switch, the
+ * cluster filters, downtime, maintenance, and the block period after an unacknowledged recovery.
+ *
+ * <p>The replicated state checks the block period again when the recovery is registered, because two nodes may pass
+ * this gate at the same time.
+ */
+public final class RecoveryGate {
+
+    /**
+     * The result of {@link Gate#GLOBAL_SWITCH} on an observe-only node. This failure also blocks a recovery that an
+     * operator requests.
+     */
+    public static final Check OBSERVE_ONLY = Check.fail(
+            Gate.GLOBAL_SWITCH,
+            "this node is in observe-only mode (ObserveOnly) and changes nothing",
+            "ObserveOnly",
+            "stop orchestrator, then remove ObserveOnly from every Quorate node and restart the nodes");
+
+    private static final String BYPASSED_MESSAGE = "bypassed by an operator's command";
+
+    private final FailureSummary failure;
+    private final RecoveryKindRule kindRule;
+    private final Topology topology;
+    private final GateState gateState;
+    private final Instant now;
+
+    private RecoveryGate(
+            FailureSummary failure, RecoveryKindRule kindRule, Topology topology, GateState gateState, Instant now) {
+        this.failure = failure;
+        this.kindRule = kindRule;
+        this.topology = topology;
+        this.gateState = gateState;
+        this.now = now;
+    }
+
+    /** The part of the replicated state that the gate reads. */
+    public record GateState(
+            boolean areRecoveriesDisabled,
+            List<RecoveryRecord> recoveries,
+            Map<InstanceKey, ServerStatus> serverStatuses) {
+
+        public GateState {
+            recoveries = List.copyOf(recoveries);
+        }
+
+        /**
+         * The state without the running recoveries that a recovery of the given kind pre-empts.
+         */
+        public GateState relevantTo(RecoveryKind requestedKind) {
+            ClaimPriority priority = ClaimPriority.of(requestedKind);
+            return new GateState(
+                    areRecoveriesDisabled,
+                    recoveries.stream()
+                            .filter(r -> !r.isRunning() || !priority.preempts(ClaimPriority.of(r.kind())))
+                            .toList(),
+                    serverStatuses);
+        }
+    }
+
+    /** Whether the recovery may start, or why not. */
+    public record Decision(Optional<String> rejectionReason) {
+
+        /** The rejection reason is the message of the first failed check. */
+        public static Decision of(List<Check> checks) {
+            return new Decision(Check.firstFailed(checks).map(Check::message));
+        }
+
+        public boolean isAllowed() {
+            return rejectionReason.isEmpty();
+        }
+    }
+
+    public static Decision evaluate(
+            FailureSummary failure,
+            RecoveryKindRule kindRule,
+            Topology topology,
+            GateState gateState,
+            boolean isForced,
+            Instant now) {
+        return Decision.of(checks(failure, kindRule, topology, gateState, isForced, now));
+    }
+
+    /**
+     * Runs all checks in order, including those after a failed one, so that an operator sees every obstacle at once.
+     *
+     * @param kindRule the kind of recovery, and the settings that allow it
+     */
+    public static List<Check> checks(
+            FailureSummary failure,
+            RecoveryKindRule kindRule,
+            Topology topology,
+            GateState gateState,
+            boolean isForced,
+            Instant now) {
+        RecoveryGate gate = new RecoveryGate(failure, kindRule, topology, gateState, now);
+        return isForced ? gate.checksForForcedRecovery() : gate.checksForAutomaticRecovery();
+    }
+
+    private List<Check> checksForForcedRecovery() {
+        boolean isFenced = Optional.ofNullable(gateState.serverStatuses().get(failure.key()))
+                .filter(ServerStatus::isFenced)
+                .isPresent();
+        return List.of(
+                checkRunningRecovery(),
+                checkRecoveryKindEnabled(),
+                kindRule.isObserveOnly() ? OBSERVE_ONLY : Check.notReached(Gate.GLOBAL_SWITCH, BYPASSED_MESSAGE),
+                Check.notReached(Gate.CLUSTER_FILTER, BYPASSED_MESSAGE),
+                Check.notReached(Gate.DOWNTIME, BYPASSED_MESSAGE),
+                Check.notReached(Gate.MAINTENANCE, BYPASSED_MESSAGE),
+                isFenced ? checkNotFencedOrReplaced() : Check.notReached(Gate.REPLACED, BYPASSED_MESSAGE),
+                Check.notReached(Gate.EARLIER_RECOVERY, BYPASSED_MESSAGE));
+    }
+
+    private List<Check> checksForAutomaticRecovery() {
+        return List.of(
+                checkRunningRecovery(),
+                checkRecoveryKindEnabled(),
+                checkGlobalSwitch(),
+                checkClusterFilter(),
+                checkDowntime(),
+                checkMaintenance(),
+                checkNotFencedOrReplaced(),
+                checkEarlierRecovery());
+    }
+
+    private Check checkRunningRecovery() {
+        return gateState.recoveries().stream()
+                .filter(r -> r.isRunning() && Claim.covers(r, failure.clusterName(), failure.key()))
+                .findFirst()
+                .map(r -> Check.fail(
+                        Gate.RUNNING_RECOVERY,
+                        describe(r) + " is running",
+                        "",
+                        "wait for that recovery to finish; to see its progress, run: quorate-client recovery-steps "
+                                + r.id()))
+                .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
+    }
+
+    private Check checkRecoveryKindEnabled() {
+        return kindRule.rejectionReason()
+                .map(rejectionReason -> Check.fail(Gate.KIND_SWITCH, rejectionReason, kindRule.settingName(), ""))
+                .orElseGet(() -> Check.pass(
+                        Gate.KIND_SWITCH,
+                        "this recovery type is enabled",
+                        kindRule.filter().isPresent() ? "" : kindRule.settingName()));
+    }
+
+    private Check checkGlobalSwitch() {
+        if (kindRule.isObserveOnly()) {
+            return OBSERVE_ONLY;
+        }
+        return gateState.areRecoveriesDisabled()
+                ? Check.fail(
+                        Gate.GLOBAL_SWITCH,
+                        "recoveries are disabled; enable-global-recoveries allows them again",
+                        "disable-global-recoveries",
+                        "quorate-client enable-global-recoveries")
+                : Check.pass(Gate.GLOBAL_SWITCH, "recoveries are enabled", "disable-global-recoveries");
+    }
+
+    private Check checkClusterFilter() {
+        if (kindRule.filter().isEmpty()) {
+            return Check.pass(Gate.CLUSTER_FILTER, "this recovery type needs no filter", "");
+        }
+        Optional<String> matchingEntry = kindRule.matchingFilterEntry(failure.clusterName(), failure.clusterAlias());
+        if (kindRule.isSetByClusterPolicy()) {
+            return matchingEntry.isPresent()
+                    ? Check.pass(Gate.CLUSTER_FILTER, "enabled by the cluster policy", kindRule.settingName())
+                    : Check.fail(
+                            Gate.CLUSTER_FILTER,
+                            "the policy of the cluster " + failure.clusterName() + aliasSuffix()
+                                    + " switches automatic recovery off (" + kindRule.settingName() + ")",
+                            kindRule.settingName(),
+                            "quorate-client policy " + clusterArgument() + " set " + kindRule.settingName() + "=true");
+        }
+        return matchingEntry
+                .map(entry ->
+                        Check.pass(Gate.CLUSTER_FILTER, "'" + entry + "' covers the cluster", kindRule.settingName()))
+                .orElseGet(() -> Check.fail(
+                        Gate.CLUSTER_FILTER,
+                        "no filter for automatic recovery covers the cluster " + failure.clusterName() + aliasSuffix()
+                                + " (" + kindRule.settingName() + ")",
+                        kindRule.settingName(),
+                        "quorate-client policy " + clusterArgument() + " set " + kindRule.policySettingName()
+                                + "=true; or add \""
+                                + clusterArgument() + "\" to " + kindRule.settingName()
+                                + " on every node, and reload the nodes (SIGHUP)"));
+    }
+
+    private Check checkDowntime() {
+        Optional<Check> clusterDowntime = topology.downtimeAt(now)
+                .map(downtime -> Check.fail(
+                        Gate.DOWNTIME,
+                        "the whole cluster is downtimed: " + downtime.reason() + ", until "
+                                + WallTime.text(downtime.ends()),
+                        "begin-cluster-downtime",
+                        "quorate-client end-cluster-downtime " + clusterArgument()));
+        return clusterDowntime
+                .or(() -> failedMember()
+                        .flatMap(m -> m.annotations().ownDowntimeAt(now))
+                        .map(downtime -> Check.fail(
+                                Gate.DOWNTIME,
+                                failure.key() + " is downtimed: " + downtime.reason() + ", until "
+                                        + WallTime.text(downtime.ends()),
+                                "begin-downtime",
+                                "quorate-client end-downtime " + ShellWord.of(failure.key()))))
+                .orElseGet(() -> Check.pass(Gate.DOWNTIME, failure.key() + " has no downtime", "begin-downtime"));
+    }
+
+    private Check checkMaintenance() {
+        return failedMember()
+                        .filter(m -> m.annotations().isInOperatorMaintenanceAt(now))
+                        .isPresent()
+                ? Check.fail(
+                        Gate.MAINTENANCE,
+                        failure.key() + " is in maintenance",
+                        "begin-maintenance",
+                        "quorate-client end-maintenance " + ShellWord.of(failure.key()))
+                : Check.pass(Gate.MAINTENANCE, failure.key() + " is not in maintenance", "begin-maintenance");
+    }
+
+    /**
+     * Fails if the server is fenced or has been replaced. A recovery of such a server would create a second primary.
+     */
+    private Check checkNotFencedOrReplaced() {
+        Optional<ServerStatus> status =
+                Optional.ofNullable(gateState.serverStatuses().get(failure.key()));
+        if (status.filter(ServerStatus::isFenced).isPresent()) {
+            return Check.fail(
+                    Gate.REPLACED,
+                    failure.key() + " is fenced; the primary is " + status.get().primary(),
+                    "",
+                    "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence "
+                            + ShellWord.of(failure.key()));
+        }
+        if (status.filter(this::isDemotedButNotAttached).isPresent()) {
+            return Check.fail(
+                    Gate.REPLACED,
+                    failure.key() + " was demoted; the primary is "
+                            + status.get().primary(),
+                    "",
+                    "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key()));
+        }
+        boolean isPrimaryAgain = status.filter(
+                        serverStatus -> serverStatus.primary().equals(serverStatus.key()))
+                .isPresent();
+        Optional<RecoveryRecord> lastFailover = gateState.recoveries().stream()
+                .filter(r -> kindRule.kind() == RecoveryKind.WRITABILITY && !isPrimaryAgain)
+                .filter(r -> r.kind().replacesPrimary() && r.successor().isPresent())
+                .filter(r -> r.failure().key().equals(failure.key()) || wasFailedServerPromotedBy(r))
+                .max(Comparator.comparingLong(RecoveryRecord::id))
+                .filter(r -> !wasFailedServerPromotedBy(r));
+        return lastFailover
+                .map(r -> Check.fail(
+                        Gate.REPLACED,
+                        failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
+                        "",
+                        "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
+                .or(this::checkNoUnfinishedTakeover)
+                .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
+    }
+
+    /** The target of an unfinished takeover has no fence, and can take writes while it is still a replica. */
+    private Optional<Check> checkNoUnfinishedTakeover() {
+        if (kindRule.kind() != RecoveryKind.WRITABILITY) {
+            return Optional.empty();
+        }
+        long firstUndecidedId = failedMember()
+                .flatMap(primary -> PendingUndo.inTags(primary.annotations().tags()))
+                .map(PendingUndo::recoveryId)
+                .orElse(Long.MAX_VALUE);
+        return gateState.recoveries().stream()
+                .filter(r -> r.isPlanned()
+                        && r.successor().isEmpty()
+                        && r.failure().key().equals(failure.key()))
+                .flatMap(r -> r
+                        .intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .filter(target -> r.id() >= firstUndecidedId || isWritable(target))
+                        .map(target -> Check.fail(
+                                Gate.REPLACED,
+                                "takeover " + r.id() + " did not complete, and its target " + target
+                                        + " may be writable",
+                                "",
+                                "make sure that " + target
+                                        + " is read-only or stopped, then run: quorate-client set-writeable "
+                                        + ShellWord.of(failure.key())))
+                        .stream())
+                .findFirst();
+    }
+
+    private boolean isWritable(InstanceKey server) {
+        return topology.member(server)
+                .flatMap(Member::instance)
+                .filter(instance -> !instance.isReadOnly())
+                .isPresent();
+    }
+
+    /**
+     * Whether a takeover demoted the failed server but could not attach it to the new primary. Such a server looks like
+     * the primary of the replicas that stayed below it. Returns false if a probe has found the server writable since
+     * the takeover, because an operator has then put it back into service.
+     */
+    private boolean isDemotedButNotAttached(ServerStatus status) {
+        boolean wasWritableSince = failedMember()
+                .map(Member::observation)
+                .filter(observation ->
+                        observation.lastSeen().filter(status.since()::isBefore).isPresent())
+                .flatMap(Observation::instance)
+                .filter(server -> !server.isReadOnly())
+                .isPresent();
+        return kindRule.kind() == RecoveryKind.PRIMARY
+                && status.state() == ServerStatus.State.LOST
+                && status.role() == ServerStatus.Role.PRIMARY
+                && status.isLeftBehind()
+                && topology.member(status.primary()).isEmpty()
+                && !wasWritableSince;
+    }
+
+    private Check checkEarlierRecovery() {
+        return gateState.recoveries().stream()
+                .filter(r -> !r.isRunning() && r.isActiveAt(now) && isBlocking(r))
+                .findFirst()
+                .map(r -> Check.fail(
+                        Gate.EARLIER_RECOVERY,
+                        r.kind().replacesPrimary() && wasFailedServerPromotedBy(r)
+                                ? failure.key() + " was promoted by " + describe(r)
+                                        + ", which blocks another failover until "
+                                        + WallTime.text(r.activeUntil())
+                                        + " unless it is acknowledged"
+                                : describe(r) + " blocks further recoveries until " + WallTime.text(r.activeUntil())
+                                        + " unless it is acknowledged",
+                        r.hasShortBlockPeriod() ? "" : "RecoveryPeriodBlockSeconds",
+                        "quorate-client ack-cluster-recoveries " + clusterArgument()
+                                + " --reason \"seen\"; or wait for the block period to end in "
+                                + Duration.between(now, r.activeUntil()).toSeconds() + " s"))
+                .orElseGet(() -> Check.pass(
+                        Gate.EARLIER_RECOVERY, "no earlier recovery blocks this one", "RecoveryPeriodBlockSeconds"));
+    }
+
+    private Optional<Member> failedMember() {
+        return topology.member(failure.key());
+    }
+
+    private boolean isBlocking(RecoveryRecord recovery) {
+        return recovery.blocks(kindRule.kind(), failure.key(), failure.clusterName());
+    }
+
+    private boolean wasFailedServerPromotedBy(RecoveryRecord recovery) {
+        return recovery.successor().map(failure.key()::equals).orElse(false);
+    }
+
+    private static String describe(RecoveryRecord recovery) {
+        return "recovery " + recovery.id() + " of " + recovery.failure().key() + " ("
+                + recovery.failure().analysis() + ")";
+    }
+
+    private String aliasSuffix() {
+        String alias = failure.clusterAlias();
+        return alias.isEmpty() || alias.equals(failure.clusterName()) ? "" : ", alias '" + alias + "'";
+    }
+
+    /** The cluster as an argument of a suggested command. An alias can hold any text, so only a plain alias is used. */
+    private String clusterArgument() {
+        return ShellWord.isPlain(failure.clusterAlias()) ? failure.clusterAlias() : ShellWord.of(failure.clusterName());
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.StepStateStore;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.OriginalNetTimeout;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Stores a replica's original {@code replica_net_timeout} in a tag while a recovery lowers that variable. If this node
+ * crashes, the next leader restores the value from the tag.
+ */
+public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepStateStore {
+
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Whether this is one of the values to which Quorate lowers {@code replica_net_timeout}. */
+    public static boolean isLoweredValue(long seconds) {
+        return seconds == ServerGateway.RECONNECT_TIMEOUT_SECONDS
+                || seconds == ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS
+                || seconds == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS;
+    }
+
+    /** A call that temporarily lowers {@code replica_net_timeout}. If the call fails, the value may stay lowered. */
+    public interface LoweringCall<T> {
+        T run() throws ServerException;
+    }
+
+    /**
+     * Saves the server's original timeout in the tag while the call runs. The call is made even if the tag could not
+     * be committed in time, because the call's result matters more than restoring the timeout. After a failed call
+     * the tag stays, so that the reconciler restores the timeout.
+     */
+    public <T> T runWithSavedTimeout(ServerGateway server, LoweringCall<T> call) throws ServerException {
+        long originalSeconds = server.netTimeout();
+        boolean isStored = !isLoweredValue(originalSeconds) && storeNetTimeout(server.key(), originalSeconds);
+        T result = call.run();
+        if (isStored) {
+            markNetTimeoutRestored(server.key());
+        }
+        return result;
+    }
+
+    @Override
+    public boolean storeNetTimeout(InstanceKey replica, long seconds) {
+        CompletionStage<Boolean> isCommitted = log.propose(
+                        new MetadataChange.PutTag(replica, OriginalNetTimeout.TAG, Long.toString(seconds)))
+                .handle((outcome, failure) -> failure == null && outcome.isDone());
+        return tasks.await(isCommitted, COMMIT_TIMEOUT).orElse(false);
+    }
+
+    @Override
+    public void markNetTimeoutRestored(InstanceKey replica) {
+        var unused = log.propose(new MetadataChange.DeleteTag(replica, OriginalNetTimeout.TAG));
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
+import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.FormerAliasKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.MetadataChange.BeginDowntime;
+import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
+import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
+import io.quorate.consensus.statemachine.Registrations;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.model.Downtime;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.SemiSyncSettings;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The changes to the replicated state after a promotion: the cluster's new name, its key-value entries and domain, and
+ * the downtimes of lost servers.
+ */
+public final class PromotionChanges {
+
+    private final RecoveryRequest request;
+    private final RecoveryPolicy policy;
+
+    public PromotionChanges(RecoveryRequest request, RecoveryPolicy policy) {
+        this.request = request;
+        this.policy = policy;
+    }
+
+    /**
+     * The changes for a failover, including a downtime for the failed primary. To be proposed as soon as the successor
+     * is writable.
+     */
+    public List<Change> forFailover(InstanceKey successor, RecoveryServices services) {
+        List<Change> changes = new ArrayList<>(forTakeover(successor, services));
+        changes.addAll(
+                downtimes(List.of(request.failure().key()), services.tasks().instant()));
+        return changes;
+    }
+
+    /** The changes for a takeover, where the former primary becomes a replica and gets no downtime. */
+    public List<Change> forTakeover(InstanceKey successor, RecoveryServices services) {
+        List<Change> changes = new ArrayList<>();
+        changes.add(publication(services, successor));
+        ClusterRegistry clusters = services.log().state().clusters();
+        String name = request.failure().clusterName();
+        String recordedName = name.equals(request.topology().name()) ? clusters.recordedName(request.topology()) : name;
+        changes.add(new RenameCluster(recordedName, successor.toString(), aliasToStore(successor)));
+        changes.add(new EndDowntime(successor));
+        InstanceKey formerPrimary = request.failure().key();
+        Map<String, String> tags = services.log().state().metadata().tags().get(formerPrimary);
+        String pendingSemiSync = tags == null ? null : tags.get(SemiSyncSettings.PENDING_TAG);
+        if (pendingSemiSync != null) {
+            changes.add(new MetadataChange.PutTag(successor, SemiSyncSettings.PENDING_TAG, pendingSemiSync));
+            changes.add(new MetadataChange.DeleteTag(formerPrimary, SemiSyncSettings.PENDING_TAG));
+        }
+        if (tags != null && PendingUndo.inTags(tags).isPresent()) {
+            changes.add(new MetadataChange.DeleteTag(formerPrimary, PendingUndo.TAG));
+        }
+        String domain = request.failure().clusterDomain();
+        if (!domain.isEmpty()) {
+            changes.add(new PutHostAttribute(
+                    Registrations.NO_HOST,
+                    domain,
+                    successor.toString(),
+                    services.tasks().instant()));
+        }
+        return changes;
+    }
+
+    /** Leaves it to a background repair to disconnect the target of a takeover from the old primary. */
+    public List<Change> forAttachedTarget(InstanceKey target) {
+        return List.of(new MetadataChange.PutTag(
+                target,
+                ReservedTags.REPLACED_SOURCE_TAG,
+                request.failure().key().toString()));
+    }
+
+    /** Downtimes for the failed primary or for lost replicas, so that these servers cause no further recoveries. */
+    public List<Change> downtimes(Collection<InstanceKey> lostServers, Instant now) {
+        if (policy.lostServers().downtime().isZero()) {
+            return List.of();
+        }
+        Instant endsAt = now.plus(policy.lostServers().downtime());
+        return lostServers.stream()
+                .<Change>map(key -> new BeginDowntime(
+                        new Downtime(key, policy.lostServers().owner(), Downtime.LOST_IN_RECOVERY, now, endsAt)))
+                .toList();
+    }
+
+    /**
+     * The alias to store explicitly for the renamed cluster. Empty if that is not needed, because the cluster has no
+     * alias or the successor's own probe reports the same alias.
+     */
+    private String aliasToStore(InstanceKey successor) {
+        FailureSummary failure = request.failure();
+        String successorAlias = request.topology()
+                .member(successor)
+                .flatMap(Member::instance)
+                .map(Instance::clusterAlias)
+                .orElse("");
+        boolean isAliasImplicit = failure.clusterAlias().isEmpty()
+                || failure.clusterAlias().equals(failure.clusterName())
+                || failure.clusterAlias().equals(successorAlias);
+        return isAliasImplicit ? "" : failure.clusterAlias();
+    }
+
+    /**
+     * The key-value entries that name the new primary. As in orchestrator, they are stored under the cluster's alias,
+     * or under its former name if it has no alias. They are also stored under the cluster's former aliases. The entries
+     * for the IP addresses are deleted here, and the leader writes them again once it has resolved the new primary's
+     * addresses.
+     */
+    private PublishSuccessor publication(RecoveryServices services, InstanceKey successor) {
+        FailureSummary failure = request.failure();
+        String alias = failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
+        String prefix = services.keyValuePrefix().replaceAll("/+$", "") + "/";
+        List<String> baseKeys = new ArrayList<>(FormerAliasKeys.find(
+                services.log().state(), prefix, failure.key().toString(), alias));
+        baseKeys.add(prefix + alias);
+        SortedMap<String, String> entries = new TreeMap<>();
+        SortedSet<String> addressKeys = new TreeSet<>();
+        for (String baseKey : baseKeys) {
+            entries.put(baseKey, successor.toString());
+            entries.put(baseKey + "/hostname", successor.host());
+            entries.put(baseKey + "/port", Integer.toString(successor.port()));
+            addressKeys.addAll(List.of(baseKey + "/ipv4", baseKey + "/ipv6"));
+        }
+        return new PublishSuccessor(request.uid(), entries, addressKeys);
+    }
+}

@@ -1,0 +1,395 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.adapters.mysql.ScopedGateways;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
+import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.PlanExecutor;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.run.TopologyProbe;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.diagnose.policy.ClusterPolicy;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Restarts;
+import io.quorate.model.Topology;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * The resources of one running recovery: its server connections, its timeline, its proposals to the Raft log, and the
+ * guard that stops its steps after a cancellation or a loss of leadership. Thread-safe.
+ */
+public final class RecoveryContext implements AutoCloseable {
+
+    /** The timeout for reading the end of a binary log; long enough for a busy server. */
+    private static final Duration BINLOG_END_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long the connections stay open for a step that is still running when the recovery ends. */
+    private static final Duration LAST_STEP_GRACE_PERIOD = Duration.ofSeconds(5);
+
+    private final RecoveryRequest request;
+    private final RecoveryServices services;
+    private final Tasks tasks;
+    private final ClusterPolicy policy;
+    private final LeaderLease lease;
+    private final StepGuard guard;
+    private final Instant startedAt;
+    private final StepJournal journal;
+    private final ServerGateways gateways;
+    private final ServerConnections connections;
+    private final FailedServerPing failedServerPing;
+    private final PlanExecutor executor;
+    private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
+    private final AtomicInteger activeBackgroundRuns = new AtomicInteger();
+    private final CompletableFuture<String> preemption = new CompletableFuture<>();
+    private volatile boolean isClosed;
+
+    public RecoveryContext(
+            RecoveryRequest request, RecoveryServices services, LeaderLease lease, StepGuard cancellation) {
+        this.request = request;
+        this.services = services;
+        this.tasks = services.tasks();
+        this.policy = services.policies().of(request.failure().clusterName());
+        this.lease = lease;
+        this.guard = lease.and(cancellation).and(new PreemptionGuard());
+        this.startedAt = tasks.instant();
+        this.journal = new StepJournal(request.uid(), services.log(), tasks);
+        this.gateways = ScopedGateways.of(services.gateways(), request.topology());
+        this.connections = new ServerConnections(gateways);
+        this.failedServerPing = new FailedServerPing(
+                services.gateways().forProbing(request.failure().key()),
+                tasks,
+                request.topology()
+                        .member(request.failure().key())
+                        .flatMap(member -> member.observation().failure())
+                        .filter(ProbeFailure::isUnreachable)
+                        .isPresent());
+        this.executor = new PlanExecutor(connections, tasks, new LoweredTimeouts(services.log(), tasks));
+    }
+
+    public RecoveryRequest request() {
+        return request;
+    }
+
+    public RecoveryServices services() {
+        return services;
+    }
+
+    public Tasks tasks() {
+        return tasks;
+    }
+
+    /** The cluster's policy as it was when the recovery began. A later change does not affect a running recovery. */
+    public RecoveryPolicy policy() {
+        return policy.recovery();
+    }
+
+    /** The hook set that the cluster's policy names. */
+    public RecoveryServices.Hooks hooks() {
+        return services.hooks().forHookSet(policy.hookSet());
+    }
+
+    /**
+     * A guard that checks only this node's leadership. Used for work that must continue after the recovery has ended or
+     * was cancelled.
+     */
+    public LeaderLease lease() {
+        return lease;
+    }
+
+    /** Whether the recovery was cancelled, or this node has certainly lost its leadership. */
+    public boolean mustStop() {
+        return guard.rejectionReason().isPresent() && !guard.isRejectionTemporary();
+    }
+
+    /**
+     * Asks the recovery to end, because a failover is waiting. A takeover ends at its next safe point, and may still
+     * undo its changes. Any other recovery starts no further step. May be called from any thread.
+     */
+    public void preempt(String reason) {
+        if (preemption.complete(reason)) {
+            record("cancelled: " + reason);
+        }
+    }
+
+    /** Why the recovery must make way for a failover; empty if it need not. */
+    public Optional<String> preemption() {
+        return Optional.ofNullable(preemption.getNow(null));
+    }
+
+    /** Waits for the work, but no longer than until the recovery is pre-empted. Returns whether the work has ended. */
+    public boolean waitUnlessPreempted(CompletableFuture<?> work, Duration limit) {
+        tasks.waitFor(CompletableFuture.anyOf(work, preemption), limit);
+        return work.isDone();
+    }
+
+    public Instant startedAt() {
+        return startedAt;
+    }
+
+    /** The recovery's claim ends with its result, although its hooks may still be running. */
+    private boolean hasResult() {
+        return services.log()
+                .state()
+                .recoveries()
+                .recovery(request.uid())
+                .filter(recovery -> !recovery.isRunning())
+                .isPresent();
+    }
+
+    /** The guard of {@link #run(Plan)}. */
+    public StepGuard guard() {
+        return guard;
+    }
+
+    /** The start of this recovery, or of the first interrupted recovery that it resumes. */
+    public Instant firstAttemptAt() {
+        return request()
+                .predecessor()
+                .map(services().log().state().recoveries()::attemptsUpTo)
+                .map(attempts -> attempts.get(0).startedAt())
+                .orElse(startedAt);
+    }
+
+    /** Whether a server that has just been probed is read-only, and has restarted since {@link #firstAttemptAt()}. */
+    public boolean isReadOnlyAfterRestart(Instance server) {
+        return Restarts.isReadOnlyAfterRestart(server, Duration.between(firstAttemptAt(), tasks.instant()));
+    }
+
+    /** As {@link #isReadOnlyAfterRestart}, for a server that is too busy for a probe or refuses new connections. */
+    public boolean readIsReadOnlyAfterRestart(InstanceKey key, Instant since, Duration timeout)
+            throws ServerException, TimeoutException {
+        return TimedQuery.run(
+                this,
+                key,
+                timeout,
+                server -> server.uptime().compareTo(Duration.between(since, tasks.instant())) < 0
+                        && server.readStatus().isReadOnly());
+    }
+
+    // Reading servers
+
+    /**
+     * The factory for further connections. On a multi-source replica, these connections show only this cluster's
+     * channel and GTIDs.
+     */
+    public ServerGateways gateways() {
+        return gateways;
+    }
+
+    /** The connections on which the recovery's plans run. */
+    public ServerConnections connections() {
+        return connections;
+    }
+
+    /** Connects in the background, so that the first plan finds open connections. */
+    public void warmUp(Collection<InstanceKey> servers) {
+        connections.warmUp(servers, tasks);
+    }
+
+    /** The object that pings the failed server during this recovery. */
+    public FailedServerPing failedServerPing() {
+        return failedServerPing;
+    }
+
+    /**
+     * Probes a server that may be down or hung. Uses a new connection, so that no other step waits behind the probe.
+     *
+     * @return empty, with the reason in the timeline, if the server does not answer within the timeout
+     */
+    public Optional<Instance> probe(InstanceKey key, Duration timeout) {
+        try (ServerGateway server = gateways.withTimeout(key, timeout)) {
+            return Optional.of(server.probe());
+        } catch (ServerException e) {
+            record(key + " is unreachable: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Runs {@link #probe} in parallel, and returns the servers that answered, in the given order. */
+    public Map<InstanceKey, Instance> probeAll(List<InstanceKey> keys, Duration timeout) {
+        List<Optional<Instance>> answers = tasks.inParallel(keys, key -> probe(key, timeout));
+        Map<InstanceKey, Instance> instances = new LinkedHashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            InstanceKey key = keys.get(i);
+            answers.get(i).ifPresent(server -> instances.put(key, server));
+        }
+        return instances;
+    }
+
+    /**
+     * Returns the topology with new observations of these servers, probed in parallel on the recovery's connections.
+     */
+    public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
+        return new TopologyProbe(connections, tasks, timeout).refresh(knownTopology, keys);
+    }
+
+    /**
+     * Reads in the background where a new source's binary log ends, for hooks that repoint further replicas. A failure
+     * is recorded in the timeline and does not fail the recovery.
+     */
+    public CompletionStage<BinlogCoordinates> readBinlogEnd(InstanceKey successor) {
+        return tasks.fork(() -> {
+            try (ServerGateway server = services.gateways().withTimeout(successor, BINLOG_END_TIMEOUT)) {
+                return server.readBinlogEnd().orElse(BinlogCoordinates.NONE);
+            } catch (ServerException e) {
+                return unknownBinlogEnd(successor, e);
+            }
+        });
+    }
+
+    /** Like {@link #readBinlogEnd}, but needs no login. No step may use the server's connection meanwhile. */
+    public CompletionStage<BinlogCoordinates> readBinlogEndOnOpenConnection(InstanceKey successor) {
+        return tasks.fork(() -> {
+            try {
+                return TimedQuery.run(this, successor, BINLOG_END_TIMEOUT, ServerGateway::readBinlogEnd)
+                        .orElse(BinlogCoordinates.NONE);
+            } catch (ServerException | TimeoutException e) {
+                return unknownBinlogEnd(successor, e);
+            }
+        });
+    }
+
+    private BinlogCoordinates unknownBinlogEnd(InstanceKey successor, Exception error) {
+        record("the binary log position of " + successor + " is not known: " + error.getMessage());
+        return BinlogCoordinates.NONE;
+    }
+
+    /** The end of the server's binary log, if a step of this recovery has read it. */
+    public Optional<BinlogCoordinates> lastReadBinlogEnd(InstanceKey server) {
+        return executor.lastReadLogEnd(server);
+    }
+
+    // Running plans
+
+    /**
+     * Blocks until the plan has ended. Checks the lease and the cancellation before each change, and records each step.
+     */
+    public PlanReport run(Plan plan) {
+        return run(plan, guard);
+    }
+
+    /**
+     * Runs the plan with the given guard instead of the recovery's own guard. Used, for example, for a rollback that
+     * must run even after this node has lost its leadership.
+     */
+    public PlanReport run(Plan plan, StepGuard replacementGuard) {
+        return executor.run(plan, replacementGuard, step -> journal.record(step.describe()));
+    }
+
+    /** Runs the plan with the given guard in addition to the recovery's own guard. */
+    public PlanReport runGuarded(Plan plan, StepGuard additionalGuard) {
+        return run(plan, guard.and(additionalGuard));
+    }
+
+    /**
+     * Runs a plan that may still be running when the recovery ends, and reports each step to the listener. Once the
+     * recovery has ended, no further step changes a server, and the last such plan to finish closes the connections.
+     */
+    PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
+        activeBackgroundRuns.incrementAndGet();
+        StepGuard closedGuard =
+                () -> isClosed || hasResult() ? Optional.of("the recovery has ended") : Optional.empty();
+        try {
+            return executor.run(plan, guard.and(closedGuard), step -> {
+                if (!isClosed) {
+                    journal.record(step.describe());
+                }
+                listener.accept(step);
+            });
+        } finally {
+            if (activeBackgroundRuns.decrementAndGet() == 0 && isClosed) {
+                connections.close();
+            }
+        }
+    }
+
+    // The timeline and the Raft log
+
+    /** Starts writing the timeline, once the recovery is registered. Earlier messages were buffered. */
+    public void startWritingTimeline() {
+        journal.open();
+    }
+
+    /** Adds a message to the timeline. Never blocks. */
+    public void record(String message) {
+        journal.record(message);
+    }
+
+    /** Adds the messages with one commit. */
+    public void recordAll(List<String> messages) {
+        journal.recordAll(messages);
+    }
+
+    /**
+     * Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}.
+     */
+    public void propose(List<Change> changes) {
+        for (Change change : changes) {
+            CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication
+                    ? SuccessorPublication.propose(publication, services.log(), this::record)
+                    : services.log().propose(change);
+            if (change instanceof CompleteHooks) {
+                // Only the next leader would notice the loss, and it would run the hooks again. A repeat is harmless.
+                outcome = outcome.exceptionallyCompose(lost -> services.log().propose(change));
+            }
+            proposals.add(outcome.toCompletableFuture());
+        }
+    }
+
+    /** Completes, never exceptionally, when the changes and timeline messages so far have been committed or lost. */
+    public CompletionStage<Void> allCommitted() {
+        return CompletableFuture.allOf(proposals.toArray(CompletableFuture[]::new))
+                .exceptionally(error -> null)
+                .thenCompose(done -> journal.flushed());
+    }
+
+    /** A takeover may finish the steps that it has begun and undo them, but waits for no replica any longer. */
+    private final class PreemptionGuard implements StepGuard {
+        @Override
+        public Optional<String> rejectionReason() {
+            return request.isTakeover() ? Optional.empty() : preemption();
+        }
+
+        @Override
+        public Optional<String> reasonToStopWaiting() {
+            return preemption();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        if (activeBackgroundRuns.get() == 0) {
+            connections.close();
+        } else {
+            // Close later: a step that is starting a replica still needs its connection to restore replica_net_timeout.
+            tasks.schedule(LAST_STEP_GRACE_PERIOD, connections::close);
+        }
+        failedServerPing.close();
+    }
+}

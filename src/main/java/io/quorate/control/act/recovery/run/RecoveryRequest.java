@@ -1,0 +1,128 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The input of one recovery.
+ *
+ * @param uid identifies the recovery from its detection to its last hook
+ * @param failure the diagnosis, as it is stored in the history
+ * @param kind empty to only record the failure and run the detection hooks
+ * @param topology the cluster at the time of the diagnosis
+ * @param isForced whether the global recovery switch, cluster filters and block periods are ignored, as for an
+ *     operator's command
+ * @param designatedSuccessor the replica that the operator wants promoted; empty to let the rules choose
+ * @param predecessor the interrupted recovery that is being resumed
+ */
+public record RecoveryRequest(
+        String uid,
+        FailureSummary failure,
+        Optional<RecoveryKind> kind,
+        Topology topology,
+        boolean isForced,
+        Optional<InstanceKey> designatedSuccessor,
+        boolean skipsHooks,
+        Optional<RecoveryRecord> predecessor) {
+
+    // The log format has no fields for an operator's options, so they are stored as evidence. Do not reword these.
+    private static final String FORCED = "requested by an operator";
+    private static final String SUCCESSOR = "requested successor: ";
+    private static final String SKIPS_HOOKS = "requested without hooks";
+
+    public static RecoveryRequest automatic(
+            String uid, FailureSummary failure, Optional<RecoveryKind> kind, Topology topology) {
+        return new RecoveryRequest(uid, failure, kind, topology, false, Optional.empty(), false, Optional.empty());
+    }
+
+    public static RecoveryRequest forced(
+            String uid,
+            FailureSummary failure,
+            RecoveryKind kind,
+            Topology topology,
+            Optional<InstanceKey> designatedSuccessor,
+            boolean skipsHooks) {
+        List<String> evidence = new ArrayList<>(failure.evidence());
+        if (kind != RecoveryKind.TAKEOVER) {
+            evidence.add(FORCED);
+            designatedSuccessor.ifPresent(successor -> evidence.add(SUCCESSOR + successor.toUriAuthority()));
+            if (skipsHooks) {
+                evidence.add(SKIPS_HOOKS);
+            }
+        }
+        return new RecoveryRequest(
+                uid,
+                failure.withEvidence(evidence),
+                Optional.of(kind),
+                topology,
+                true,
+                designatedSuccessor,
+                skipsHooks,
+                Optional.empty());
+    }
+
+    /**
+     * A request that resumes an interrupted recovery, with the operator's options. If the interrupted recovery had
+     * already chosen a successor, the request is forced, so that no switch or filter can leave the failover half done.
+     */
+    public static RecoveryRequest resuming(String uid, RecoveryRecord interruptedRecovery, Topology topology) {
+        List<String> evidence = interruptedRecovery.failure().evidence();
+        boolean hasChosenSuccessor = interruptedRecovery
+                .intent()
+                .flatMap(intent -> intent.successor())
+                .isPresent();
+        return new RecoveryRequest(
+                uid,
+                interruptedRecovery.failure(),
+                Optional.of(interruptedRecovery.kind()),
+                topology,
+                hasChosenSuccessor || evidence.contains(FORCED),
+                evidence.stream()
+                        .filter(line -> line.startsWith(SUCCESSOR))
+                        .findFirst()
+                        .flatMap(line -> InstanceKey.parse(line.substring(SUCCESSOR.length()))),
+                evidence.contains(SKIPS_HOOKS),
+                Optional.of(interruptedRecovery));
+    }
+
+    public boolean isTakeover() {
+        return kind.equals(Optional.of(RecoveryKind.TAKEOVER));
+    }
+
+    /**
+     * Whether the primary to be replaced may still be running: an operator forces the failover, or the primary is
+     * reachable but cannot write or refuses clients.
+     */
+    public boolean primaryMayBeRunning() {
+        return failure.commandHint().startsWith("force-") || primaryCannotWrite() || primaryRefusesClients();
+    }
+
+    /**
+     * Whether the primary is being replaced because it refuses new clients. It still serves its open connections, so it
+     * must be set read-only before a promotion.
+     */
+    public boolean primaryRefusesClients() {
+        return failure.analysis().equals(DiagnosisCode.REFUSES_CLIENTS.apiName())
+                && !failure.commandHint().startsWith("force-");
+    }
+
+    /**
+     * Whether the primary is being replaced because it cannot commit. It may resume at any moment, so its writes must
+     * be stopped before a promotion.
+     */
+    public boolean primaryCannotWrite() {
+        return failure.analysis().equals(DiagnosisCode.PRIMARY_CANNOT_WRITE.apiName());
+    }
+
+    /** The intent of the interrupted recovery; empty if it had not begun to change servers. */
+    public Optional<RecoveryRecord.RecoveryIntent> inheritedIntent() {
+        return predecessor.flatMap(RecoveryRecord::intent);
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.adapters.hooks.HookEvent;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.audit.Audit;
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.control.diagnose.policy.Policies;
+import io.quorate.model.FailureSummary;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The services that all recoveries of this node share.
+ *
+ * @param node this node's name
+ * @param policies the policy of each cluster; a recovery keeps the policy that applied at its start
+ * @param keyValuePrefix {@code KVClusterMasterPrefix}, under which a new primary is published
+ * @param hookExecutor a bounded pool for hooks that no running recovery waits for
+ * @param votesAgainstFailure returns a description of the Quorate nodes' votes if the votes show that the failed
+ *     server is reachable after all; returns empty otherwise
+ * @param audit records background repairs; a recovery has its own record
+ */
+public record RecoveryServices(
+        String node,
+        ReplicatedLog log,
+        ServerGateways gateways,
+        Hooks hooks,
+        Policies policies,
+        String keyValuePrefix,
+        Tasks tasks,
+        Executor hookExecutor,
+        RecoveryActivity activity,
+        Function<FailureSummary, Optional<String>> votesAgainstFailure,
+        Audit audit) {
+
+    /** Creates services that write no audit records. */
+    public RecoveryServices(
+            String node,
+            ReplicatedLog log,
+            ServerGateways gateways,
+            Hooks hooks,
+            Policies policies,
+            String keyValuePrefix,
+            Tasks tasks,
+            Executor hookExecutor,
+            RecoveryActivity activity,
+            Function<FailureSummary, Optional<String>> votesAgainstFailure) {
+        this(
+                node,
+                log,
+                gateways,
+                hooks,
+                policies,
+                keyValuePrefix,
+                tasks,
+                hookExecutor,
+                activity,
+                votesAgainstFailure,
+                Audit.NONE);
+    }
+
+    public InstantSource clock() {
+        return tasks;
+    }
+
+    /** Runs the hooks of one {@link HookPoint}, and blocks until they have ended. */
+    @FunctionalInterface
+    public interface Hooks {
+        HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener);
+
+        /** The hooks of the named hook set. Returns this object if the name is empty or unknown. */
+        default Hooks forHookSet(String name) {
+            return this;
+        }
+    }
+}

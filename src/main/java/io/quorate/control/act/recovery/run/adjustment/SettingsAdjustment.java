@@ -1,0 +1,158 @@
+package io.quorate.control.act.recovery.run.adjustment;
+
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
+import io.quorate.control.act.recovery.run.Procedure;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.model.Annotations;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Probes the servers again and changes the settings that are still wrong. The primary is reported as its own successor,
+ * as hooks and clients written for orchestrator expect.
+ */
+public final class SettingsAdjustment implements Procedure {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final RecoveryContext context;
+    private final Adjustment adjustment;
+    private final InstanceKey primary;
+    private final Progress progress = new Progress();
+
+    public SettingsAdjustment(RecoveryContext context, Adjustment adjustment) {
+        this.context = context;
+        this.adjustment = adjustment;
+        this.primary = context.request().failure().key();
+    }
+
+    @Override
+    public Optional<RecoveryRecord.Result> refusal() {
+        return plan(context.request().topology())
+                .fold(ready -> Optional.empty(), refusal -> Optional.of(failed(refusal.message())));
+    }
+
+    @Override
+    public RecoveryRecord.Result failed(String reason) {
+        progress.addError(reason);
+        context.record(reason);
+        return progress.failureResult();
+    }
+
+    /** The pre-failover hooks are skipped when only semi-sync is adjusted, because no server fails over. */
+    @Override
+    public List<HookPoint> preHooks() {
+        return context.request().kind().equals(Optional.of(RecoveryKind.SEMI_SYNC))
+                ? List.of()
+                : List.of(HookPoint.PRE_FAILOVER);
+    }
+
+    @Override
+    public ProcedureResult run() {
+        Topology probedTopology = withCurrentRoleTag(probe());
+        return plan(probedTopology)
+                .fold(
+                        ready -> apply(ready.plan(), probedTopology),
+                        refusal -> unsuccessful("nothing was changed: " + refusal.message()));
+    }
+
+    /**
+     * Probes the replicas and then the primary. In the opposite order, a replica could appear to have transactions that
+     * the primary lacks.
+     */
+    private Topology probe() {
+        Topology knownTopology = context.request().topology();
+        List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
+                .filter(key -> !key.equals(primary))
+                .toList();
+        return context.refresh(
+                context.refresh(knownTopology, replicas, PROBE_TIMEOUT), List.of(primary), PROBE_TIMEOUT);
+    }
+
+    /**
+     * Returns the topology with the current value of the primary's role tag, which lists the settings that the primary
+     * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
+     * value is derived from the server's last stored state.
+     */
+    private Topology withCurrentRoleTag(Topology probedTopology) {
+        ReplicatedState state = context.services().log().state();
+        Optional<String> roleTag = Optional.ofNullable(state.metadata().tags().get(primary))
+                .map(tags -> tags.get(PrimaryRole.TAG))
+                .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))
+                        .flatMap(lastKnownState -> probedTopology
+                                .member(primary)
+                                .flatMap(member ->
+                                        PrimaryRole.interruptedByRestart(lastKnownState, member.observation())))
+                        .map(PrimaryRole::toTag));
+        return Topology.of(
+                probedTopology.name(),
+                probedTopology.members().stream().map(Member::observation).toList(),
+                key -> {
+                    Annotations annotations =
+                            probedTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
+                    if (!key.equals(primary)) {
+                        return annotations;
+                    }
+                    SortedMap<String, String> tags = new TreeMap<>(annotations.tags());
+                    tags.compute(PrimaryRole.TAG, (name, oldValue) -> roleTag.orElse(null));
+                    return new Annotations(
+                            annotations.downtime(),
+                            annotations.clusterDowntime(),
+                            annotations.maintenance(),
+                            annotations.registeredRule(),
+                            tags,
+                            annotations.advertisedHost());
+                });
+    }
+
+    private PlanningResult plan(Topology topology) {
+        return adjustment.plan(new PlanContext(
+                topology,
+                context.policy().otherFailures().operationPolicy(),
+                context.tasks().instant()));
+    }
+
+    private ProcedureResult apply(Plan plan, Topology probedTopology) {
+        PlanReport report = context.run(plan);
+        progress.addParticipants(report);
+        report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
+        if (report.guardRejection().isPresent()) {
+            return new ProcedureResult(
+                    failed("interrupted: " + report.guardRejection().get()), report.guardRejection());
+        }
+        if (!report.ranToCompletion()) {
+            return unsuccessful("some steps failed; " + primary + " may be unchanged");
+        }
+        Optional<Instance> server = probedTopology.member(primary).flatMap(Member::instance);
+        return new ProcedureResult(
+                progress.successResult(
+                        primary,
+                        server.map(Instance::alias).orElse(""),
+                        "NotMasterRecovery",
+                        server.map(instance -> instance.binaryLog().coordinates())
+                                .orElse(BinlogCoordinates.NONE)),
+                Optional.empty());
+    }
+
+    private ProcedureResult unsuccessful(String reason) {
+        return new ProcedureResult(failed(reason), Optional.empty());
+    }
+}

@@ -1,0 +1,315 @@
+package io.quorate.control.act.recovery.run.control;
+
+import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.hooks.HookValues;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
+import io.quorate.consensus.statemachine.RecoveryChange.MarkHooksPending;
+import io.quorate.consensus.statemachine.RecoveryChange.ResolveRecovery;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.Procedure;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryOutcome;
+import io.quorate.control.act.recovery.run.RecoveryOutcome.NotAttempted;
+import io.quorate.control.act.recovery.run.RecoveryRequest;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.claims.ClaimPriority;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one recovery through its stages: record the failure and run the detection hooks, register the
+ * recovery in the Raft log, run the pre-recovery hooks, run the procedure, record the result, and run the
+ * post-recovery hooks.
+ *
+ * <p>No statement changes a server once this node has lost the leadership under which the recovery began. The Raft log
+ * then still shows the recovery as running, and {@link InterruptedRecoveries} resumes it on the next leader.
+ */
+final class RecoveryLifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryLifecycle.class);
+
+    private static final Duration FAILOVER_START_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final RecoveryRequest request;
+    private final RecoveryServices services;
+    private final Function<RecoveryContext, Procedure> procedureFactory;
+    private final Tasks tasks;
+    private final LeaderLease lease;
+    private final StepGuard shutdownGuard;
+
+    private final RecoveryContext context;
+    private final Registration registration;
+    private final HookContext hookContext;
+    private boolean hasRunPreFailoverHooks;
+
+    /** @param shutdownGuard a guard that blocks further steps once this node is shutting down */
+    RecoveryLifecycle(
+            RecoveryRequest request,
+            RecoveryServices services,
+            Function<RecoveryContext, Procedure> procedureFactory,
+            StepGuard shutdownGuard) {
+        this.request = request;
+        this.services = services;
+        this.procedureFactory = procedureFactory;
+        this.tasks = services.tasks();
+        this.lease = LeaderLease.acquire(services.log());
+        this.shutdownGuard = shutdownGuard;
+        this.context = new RecoveryContext(request, services, lease, shutdownGuard);
+        this.registration = new Registration(context);
+        this.hookContext = HookContexts.beforeRecovery(request, context.policy(), services.node(), context.startedAt());
+    }
+
+    RecoveryRequest request() {
+        return request;
+    }
+
+    /** Blocks until the last hook has run and the timeline is written. */
+    RecoveryOutcome run() {
+        try (context) {
+            RecoveryOutcome outcome = runStages();
+            tasks.await(context.allCommitted());
+            return outcome;
+        }
+    }
+
+    /** See {@link RecoveryContext#preempt}. */
+    void cancel(String reason) {
+        context.preempt(reason);
+    }
+
+    private RecoveryOutcome runStages() {
+        Optional<NotAttempted> refusal = recordDetectionAndRegister();
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        Procedure.ProcedureResult procedureResult = runProcedure(procedureFactory.apply(context));
+        if (procedureResult.interruption().isPresent() && !isCancelledWhileStillLeader()) {
+            return new RecoveryOutcome.Interrupted(
+                    request.uid(), procedureResult.interruption().get());
+        }
+        List<HookPoint> postHooks = postHooks(procedureResult.result());
+        recordResult(procedureResult.result(), postHooks);
+        return new RecoveryOutcome.Completed(request.uid(), runPostHooks(procedureResult.result(), postHooks));
+    }
+
+    private Optional<NotAttempted> recordDetectionAndRegister() {
+        boolean isNewFailure = false;
+        Optional<NotAttempted> refusal;
+        try {
+            refusal = lease.and(shutdownGuard)
+                    .rejectionReason()
+                    .map(reason -> notAttempted(reason, RefusalCode.NOT_LEADER));
+            if (refusal.isEmpty() && !request.isTakeover()) {
+                request.kind()
+                        .filter(registration::isAllowed)
+                        .ifPresent(kind -> context.warmUp(Procedures.serversToPreconnect(kind, request)));
+                isNewFailure = request.predecessor().isEmpty() && registration.recordDetection();
+            }
+            if (isNewFailure) {
+                refusal = runVetoableHooks(HookPoint.ON_FAILURE_DETECTION, hookContext)
+                        .map(reason -> notAttempted(reason, RefusalCode.WRONG_STATE));
+            }
+            refusal = refusal.or(registration::register);
+        } catch (RuntimeException e) {
+            refusal = Optional.of(notAttempted(String.valueOf(e.getMessage()), RefusalCode.NOT_LEADER));
+        }
+        refusal.ifPresent(notAttempted -> context.record("not recovered: " + notAttempted.reason()));
+        // Start writing the timeline only now, so that the registration does not queue in the Raft log behind the
+        // detection's timeline messages.
+        if (isNewFailure || refusal.isEmpty()) {
+            context.startWritingTimeline();
+        }
+        return refusal;
+    }
+
+    private NotAttempted notAttempted(String reason, RefusalCode code) {
+        return new NotAttempted(request.uid(), reason, request.isTakeover() ? code : RefusalCode.WRONG_STATE);
+    }
+
+    private Procedure.ProcedureResult runProcedure(Procedure procedure) {
+        try {
+            if (!request.isTakeover()) {
+                context.failedServerPing().start();
+            }
+            // A resumed recovery skips the refusal check and the pre-recovery hooks if its predecessor may already have
+            // changed servers.
+            Optional<RecoveryRecord.Result> refusalResult = request.inheritedIntent()
+                            .isPresent()
+                    ? Optional.empty()
+                    : procedure.refusal().or(() -> runPreHooks(procedure).map(procedure::failed));
+            return refusalResult
+                    .map(result -> new Procedure.ProcedureResult(result, Optional.empty()))
+                    .orElseGet(procedure::run);
+        } catch (RuntimeException e) {
+            if (shutdownGuard.rejectionReason().isPresent()) {
+                throw e;
+            }
+            LOG.error("Recovery {} failed unexpectedly", request.uid(), e);
+            return new Procedure.ProcedureResult(procedure.failed(String.valueOf(e.getMessage())), Optional.empty());
+        }
+    }
+
+    /** Runs the pre-recovery hooks. Returns the reason if a hook vetoes the recovery or the recovery is cancelled. */
+    private Optional<String> runPreHooks(Procedure procedure) {
+        for (HookPoint point : procedure.preHooks()) {
+            hasRunPreFailoverHooks |= point == HookPoint.PRE_FAILOVER;
+            HookContext values = procedure.hookValues(point, hookContext);
+            Optional<String> objection = ClaimPriority.of(kind()) == ClaimPriority.FAILOVER
+                    ? runVetoableHooks(point, values)
+                    : runVetoableHooksUntilCancelled(point, values);
+            if (objection.isPresent()) {
+                return objection;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Runs the hooks, but kills them if the recovery is cancelled. A failover is then waiting for this recovery to end,
+     * and the hooks must not act on the cluster behind its back.
+     */
+    private Optional<String> runVetoableHooksUntilCancelled(HookPoint point, HookValues values) {
+        CompletableFuture<Optional<String>> veto = tasks.forkInterruptibly(() -> runVetoableHooks(point, values));
+        try {
+            context.waitUnlessPreempted(veto, Tasks.NO_LIMIT);
+            return context.preemption()
+                    .map(reason -> "cancelled before anything was changed: " + reason)
+                    .or(() -> tasks.await(veto));
+        } finally {
+            veto.cancel(/* mayInterruptIfRunning= */ true);
+        }
+    }
+
+    private Optional<String> runVetoableHooks(HookPoint point, HookValues values) {
+        return request.skipsHooks()
+                ? Optional.empty()
+                : runHooks(point, values).vetoReason().map(reason -> "vetoed by " + reason);
+    }
+
+    private HookResult runHooks(HookPoint point, HookValues values) {
+        return context.hooks()
+                .run(
+                        point,
+                        values,
+                        event -> event.timelineStep().ifPresent(step -> {
+                            context.record(step);
+                            context.startWritingTimeline();
+                        }));
+    }
+
+    /**
+     * Whether the recovery was cancelled and this node is still the leader, and so can record the result. Any other
+     * interrupted recovery, and every interrupted takeover, stays marked as running, so that it is resumed.
+     */
+    private boolean isCancelledWhileStillLeader() {
+        return !request.isTakeover()
+                && context.preemption().isPresent()
+                && lease.and(shutdownGuard).rejectionReason().isEmpty();
+    }
+
+    private List<HookPoint> postHooks(RecoveryRecord.Result result) {
+        boolean endedBeforePreFailoverHooks =
+                request.isTakeover() && result.successor().isEmpty() && !hasRunPreFailoverHooks;
+        return request.skipsHooks() || endedBeforePreFailoverHooks
+                ? List.of()
+                : PostHooks.hookPointsFor(kind(), result);
+    }
+
+    /**
+     * Records the recovery's result. The post-recovery hooks are marked as pending first, so that the next leader runs
+     * them if this node dies.
+     */
+    private void recordResult(RecoveryRecord.Result result, List<HookPoint> postHooks) {
+        if (!postHooks.isEmpty()) {
+            context.propose(List.of(new MarkHooksPending(request.uid())));
+        }
+        try {
+            tasks.await(services.log().propose(new ResolveRecovery(request.uid(), result, tasks.instant())));
+        } catch (RuntimeException e) {
+            context.record("the result could not be recorded: " + e.getMessage());
+        }
+    }
+
+    private RecoveryRecord.Result runPostHooks(RecoveryRecord.Result result, List<HookPoint> points) {
+        HookContext values = HookContexts.afterRecovery(hookContext, result);
+        List<String> failedHooks = new ArrayList<>();
+        for (HookPoint point : isLeftToFailover(result, points) ? List.<HookPoint>of() : points) {
+            try {
+                runHooks(
+                                point,
+                                PostHooks.hookValuesFor(
+                                        point, values, request.failure().key(), result))
+                        .onFailure(hookFailure -> failedHooks.add(hookFailure.reason()));
+            } catch (RuntimeException e) {
+                LOG.warn("Recovery {}: {} could not be run", request.uid(), point.key(), e);
+            }
+        }
+        List<String> failures = context.policy().failsOnHookFailure() ? List.copyOf(failedHooks) : List.of();
+        context.record(finalTimelineMessage(result, failures));
+        if (!points.isEmpty()) {
+            context.propose(List.of(new CompleteHooks(request.uid(), failures)));
+        }
+        return result.withFailure(failures);
+    }
+
+    /**
+     * Whether a failover has followed this unsuccessful takeover. The takeover's hooks would then send the applications back
+     * to the failed primary while the failover's hooks move them on. Waits briefly for the failover to begin.
+     */
+    private boolean isLeftToFailover(RecoveryRecord.Result result, List<HookPoint> points) {
+        if (points.isEmpty()
+                || !request.isTakeover()
+                || result.successor().isPresent()
+                || (context.preemption().isEmpty()
+                        && context.probe(request.failure().key(), PROBE_TIMEOUT).isPresent())) {
+            return false;
+        }
+        Deadline deadline = tasks.deadline(FAILOVER_START_TIMEOUT);
+        while (!deadline.isExpired()) {
+            if (services.log().state().recoveries().involving(request.failure().key()).stream()
+                    .anyMatch(later -> ClaimPriority.of(later.kind()) == ClaimPriority.FAILOVER
+                            && !later.startedAt().isBefore(context.startedAt()))) {
+                context.record(
+                        "the hooks of the failover run instead of " + HookPoint.POST_UNSUCCESSFUL_FAILOVER.key());
+                return true;
+            }
+            tasks.sleep(POLL_INTERVAL);
+        }
+        return false;
+    }
+
+    private String finalTimelineMessage(RecoveryRecord.Result result, List<String> failedHooks) {
+        if (result.successor().isEmpty()) {
+            return request.isTakeover()
+                    ? "takeover finished without a new primary"
+                    : "recovery finished without a successor";
+        }
+        String finishedMessage = request.isTakeover() ? "takeover finished" : "recovery finished";
+        return failedHooks.isEmpty()
+                ? finishedMessage
+                : finishedMessage + ", but is marked as failed because a post-failover hook failed"
+                        + " (FailRecoveryOnFailedPostFailoverProcesses)";
+    }
+
+    /** The recovery's kind. Call only after the registration, which refuses a request without a kind. */
+    private RecoveryKind kind() {
+        return request.kind().orElseThrow();
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.model.InstanceKey;
+
+/**
+ * Runs steps on the candidate of a {@link PrimaryFailover}, and excludes a server from promotion if a step fails on it.
+ */
+final class CandidateSteps {
+
+    private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
+    private final FailoverState state;
+
+    CandidateSteps(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state) {
+        this.context = context;
+        this.planner = planner;
+        this.state = state;
+    }
+
+    boolean run(ChosenCandidate candidate, Plan steps) throws FailoverAborted {
+        return evaluateReport(candidate, context.run(steps));
+    }
+
+    /**
+     * Returns whether the steps succeeded. If they did not, the server on which they failed is excluded from promotion.
+     */
+    boolean evaluateReport(ChosenCandidate candidate, PlanReport report) throws FailoverAborted {
+        state.progress.addParticipants(report);
+        state.catchUpUndo.record(report);
+        candidate.stepsReport = candidate.stepsReport.then(report);
+        if (report.ranToCompletion()) {
+            return true;
+        }
+        ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
+        recordNotPromoted(failedSteps.describeState());
+        if (!candidate.isUnreadable()) {
+            FailoverAborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
+        }
+        if (candidate.isUnreadable() || mayBeWritable(failedSteps)) {
+            fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");
+        }
+        state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
+        if (failedSteps.key().equals(candidate.key())
+                && state.measurement.failures().containsKey(failedSteps.key())) {
+            state.lostCandidates.add(failedSteps.key());
+        }
+        return false;
+    }
+
+    static boolean mayBeWritable(ServerStepsReport failedSteps) {
+        return failedSteps
+                .failure()
+                .map(step -> step.step() instanceof Step.SetReadOnly
+                        && step.outcome().isEffectUnknown())
+                .orElse(true);
+    }
+
+    /**
+     * Fences a candidate that may have become writable before it failed. The fence is applied in the background, so
+     * that a hung server cannot delay the recovery.
+     */
+    void fencePossiblyWritableCandidate(InstanceKey candidate, String reason) {
+        state.lostCandidates.add(candidate);
+        state.fencedCandidates.add(candidate);
+        state.progress.addLostReplica(candidate, reason);
+        context.services()
+                .activity()
+                .fences()
+                .fenceCandidate(context, candidate, planner.fence(state.failure, candidate));
+    }
+
+    void recordNotPromoted(String reason) {
+        state.progress.addError(reason);
+        context.record("not promoted: " + reason);
+    }
+}

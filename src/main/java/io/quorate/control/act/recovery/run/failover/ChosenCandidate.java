@@ -1,0 +1,58 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.recovery.plan.RecoveryPlan;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The replica that is being promoted. */
+final class ChosenCandidate {
+    RecoveryPlan plan;
+
+    /** Describes transactions that this candidate can no longer get; see {@link UnavailableTransactions}. */
+    Optional<String> lossDescription = Optional.empty();
+
+    /**
+     * Describes transactions that the candidate lost in a restart after its promotion. It then remains the primary but
+     * stays read-only, as after such a restart at any later time.
+     */
+    Optional<String> restartLoss = Optional.empty();
+
+    /** Whether an interrupted recovery has chosen this candidate and reset its replication. */
+    boolean isInherited;
+
+    /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
+    Optional<GtidSet> executedGtids = Optional.empty();
+
+    /** Guards the steps that make the candidate writable. */
+    StepGuard restartGuard = StepGuard.ALLOW_ALL;
+
+    /** Set if the candidate restarted writable during its promotion, and may have committed without semi-sync. */
+    Optional<String> unprotectedWrites = Optional.empty();
+
+    /** Every step of this attempt so far. */
+    PlanReport stepsReport = new PlanReport(List.of(), Map.of());
+
+    ChosenCandidate(RecoveryPlan plan) {
+        this.plan = plan;
+    }
+
+    /** Call as soon as the GTIDs have been read. */
+    void setExecutedGtids(Optional<GtidSet> executed, RecoveryContext context) {
+        executedGtids = executed;
+        executed.ifPresent(gtids -> restartGuard = new RestartGuard(context, key(), gtids));
+    }
+
+    boolean isUnreadable() {
+        return restartGuard instanceof RestartGuard guard && guard.isUnreadable();
+    }
+
+    InstanceKey key() {
+        return plan.successor();
+    }
+}

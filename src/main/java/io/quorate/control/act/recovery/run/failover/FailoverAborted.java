@@ -1,0 +1,84 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.control.act.recovery.plan.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Ends a {@link PrimaryFailover} without a new primary, and names what is safe to undo. */
+final class FailoverAborted extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    enum Undo {
+        /** Every server stays as it is. */
+        NOTHING,
+        /** The replicas return to the old primary, and their I/O threads are restarted. */
+        RESTART_REPLICAS,
+        /** Writes are re-enabled on a running primary that the failover set read-only; see {@link LivePrimary}. */
+        RESTORE_WRITES,
+        RESTART_REPLICAS_AND_RESTORE_WRITES;
+
+        boolean restartsReplicas() {
+            return this == RESTART_REPLICAS || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
+        }
+
+        boolean restoresWrites() {
+            return this == RESTORE_WRITES || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
+        }
+    }
+
+    private final Undo undo;
+    private final transient List<String> reasons;
+    private final transient Optional<String> interruption;
+
+    FailoverAborted(Undo undo, String reason) {
+        this(undo, List.of(reason), Optional.empty());
+    }
+
+    FailoverAborted(Undo undo, Refusal refusal) {
+        this(undo, reasonsFor(refusal), Optional.empty());
+    }
+
+    private FailoverAborted(Undo undo, List<String> reasons, Optional<String> interruption) {
+        super(String.join("; ", reasons), null, false, false);
+        this.undo = undo;
+        this.reasons = reasons;
+        this.interruption = interruption;
+    }
+
+    /**
+     * For a failover that lost its leader lease or was cancelled. This node must not change servers any more, so
+     * nothing is undone.
+     */
+    static FailoverAborted interrupted(String reason) {
+        return new FailoverAborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
+    }
+
+    static void throwIfInterrupted(Optional<String> reason) throws FailoverAborted {
+        if (reason.isPresent()) {
+            throw interrupted(reason.get());
+        }
+    }
+
+    /** The errors that a refusal adds to the recovery's result. */
+    static List<String> reasonsFor(Refusal refusal) {
+        List<String> reasons = new ArrayList<>(refusal.reasons());
+        refusal.remedy().ifPresent(reasons::add);
+        reasons.add("no replica is promoted");
+        return reasons;
+    }
+
+    Undo undo() {
+        return undo;
+    }
+
+    List<String> reasons() {
+        return reasons;
+    }
+
+    /** Why the failover was interrupted (lost lease or cancellation); empty if the failover itself decided to stop. */
+    Optional<String> interruption() {
+        return interruption;
+    }
+}

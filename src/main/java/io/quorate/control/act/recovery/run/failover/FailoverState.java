@@ -1,0 +1,122 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.recovery.plan.Freeze;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
+import io.quorate.control.act.recovery.run.AcknowledgerStore;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryRequest;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.model.Blockage;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What a {@link PrimaryFailover} has learned and changed so far. Only the failover's thread changes it. */
+final class FailoverState {
+
+    private final RecoveryContext context;
+
+    final Progress progress = new Progress();
+    final CatchUpUndo catchUpUndo;
+    final AcknowledgerStore acknowledgers;
+
+    /** The planner's input: the diagnosed topology, and what the failover has learned since. */
+    PrimaryFailure failure;
+
+    /** The steps that stop the replicas' I/O threads, and those that restart them. */
+    Freeze freeze = Freeze.NONE;
+
+    /** What each replica has received, and which replicas are unreachable or ruled out. */
+    Measurement measurement = Measurement.of(Map.of());
+
+    /** The replicas that cannot apply or stop at the moment, for example during a backup. */
+    final Map<InstanceKey, Blockage> blockedReplicas = new TreeMap<>();
+
+    /**
+     * Whether an interrupted recovery may have promoted a candidate that this recovery has abandoned.
+     * Such a promotion cannot be undone.
+     */
+    boolean hasAbandonedPromotion;
+
+    /** The server that an interrupted recovery has promoted, if it no longer answers. */
+    Optional<InstanceKey> unreachableSuccessor = Optional.empty();
+
+    /** The candidates that were abandoned and may have had their replication reset. */
+    final Set<InstanceKey> lostCandidates = new TreeSet<>();
+
+    /** The candidates whose replication may have been reset. */
+    final Set<InstanceKey> resetCandidates = new TreeSet<>();
+
+    /** The candidates that were abandoned and may have been made writable. */
+    final Set<InstanceKey> fencedCandidates = new TreeSet<>();
+
+    /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
+    boolean hasPrimaryReturnedLate;
+
+    FailoverState(RecoveryContext context) {
+        this.context = context;
+        this.catchUpUndo = new CatchUpUndo(context.request().topology());
+        this.acknowledgers = new AcknowledgerStore(context);
+        this.failure = diagnosedFailure(context, acknowledgers);
+    }
+
+    private static PrimaryFailure diagnosedFailure(RecoveryContext context, AcknowledgerStore acknowledgers) {
+        RecoveryRequest request = context.request();
+        InstanceKey failed = request.failure().key();
+        RecoveryHistory history = context.services().log().state().recoveries();
+        PrimaryFailure failure = new PrimaryFailure(
+                        acknowledgers.withCommittedRecord(request.topology(), failed),
+                        failed,
+                        request.designatedSuccessor())
+                .withStoppedByRecovery(stoppedByQuorate(context))
+                .withRecentTakeovers(
+                        history.recoveries(), history.serverStatuses().byKey());
+        return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
+                ? failure.asCoPrimaryFailure(context.policy(), history.recoveries())
+                : failure;
+    }
+
+    /** The replicas that Quorate itself stopped, in an interrupted recovery or an unfinished forced reconnect. */
+    private static List<InstanceKey> stoppedByQuorate(RecoveryContext context) {
+        RecoveryRequest request = context.request();
+        List<InstanceKey> stoppedReplicas = new ArrayList<>(
+                request.inheritedIntent().map(RecoveryIntent::stoppedReplicas).orElse(List.of()));
+        var tags = context.services().log().state().metadata().tags();
+        for (Member replica : request.topology().replicasOf(request.failure().key())) {
+            Map<String, String> replicaTags = tags.get(replica.key());
+            boolean isApplying = replica.channel()
+                    .filter(channel -> channel.sqlThread().isRunning())
+                    .isPresent();
+            if (isApplying && replicaTags != null && replicaTags.containsKey(ForcedReconnect.TAG)) {
+                stoppedReplicas.add(replica.key());
+            }
+        }
+        return stoppedReplicas;
+    }
+
+    /** Replaces the replicas' positions and blockages with those that were read while a catch-up was stalled. */
+    void replaceMeasurement(Measurement latestMeasurement) {
+        measurement = latestMeasurement;
+        blockedReplicas.clear();
+        latestMeasurement
+                .positions()
+                .forEach((key, position) -> position.blockage().ifPresent(cause -> blockedReplicas.put(key, cause)));
+    }
+
+    /** Adds the reason to the recovery's errors and to its timeline. */
+    void recordError(String reason) {
+        progress.addError(reason);
+        context.record(reason);
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.recovery.plan.CommitRisk;
+import io.quorate.control.act.recovery.plan.RecoveryPlan;
+import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
+import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
+import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.diagnose.analysis.StallPolicy;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
+import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.Member;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Collects the reasons why a successor may lack acknowledged commits. Each makes the recovery unsuccessful, and is
+ * recorded as {@link LostCommits}, from which a critical finding follows.
+ */
+final class LossReport {
+
+    private final RecoveryContext context;
+    private final PrimaryFailure failure;
+    private final RecoveryPlan plan;
+    private final InstanceKey successor;
+    private final List<CommitRisk> risks = new ArrayList<>();
+
+    LossReport(RecoveryContext context, PrimaryFailure failure, ChosenCandidate candidate) {
+        this.context = context;
+        this.failure = failure;
+        this.plan = candidate.plan;
+        this.successor = plan.successor();
+        plan.acceptedRisk().ifPresent(risks::add);
+        add(Certainty.KNOWN, describeMissingCommits());
+        add(Certainty.POSSIBLE, RestartedReplicas.of(failure).failures());
+        add(Certainty.KNOWN, candidate.lossDescription.stream().toList());
+        add(Certainty.KNOWN, candidate.restartLoss.stream().toList());
+        if (candidate.isInherited) {
+            addInherited();
+        }
+    }
+
+    void add(Certainty certainty, List<String> descriptions) {
+        descriptions.forEach(description -> risks.add(new CommitRisk(certainty, description)));
+    }
+
+    /** Adds what an interrupted recovery has stored. A resumed promotion can no longer compare the servers. */
+    private void addInherited() {
+        RecoveryHistory history = context.services().log().state().recoveries();
+        stored().filter(loss -> history.recovery(context.request().uid()).stream()
+                        .flatMap(recovery -> history.attemptsUpTo(recovery).stream())
+                        .anyMatch(attempt -> attempt.uid().equals(loss.recoveryUid())))
+                .ifPresent(loss -> risks.add(new CommitRisk(
+                        loss.certainty(),
+                        successor + " may lack commits of " + failure.failed()
+                                + "; see the steps of the interrupted recovery " + loss.recoveryUid())));
+    }
+
+    List<String> descriptions() {
+        return risks.stream().map(CommitRisk::description).toList();
+    }
+
+    /** Stores the tag, if there is a risk, and waits for the commit. Returns the reason if the commit fails. */
+    Optional<String> commit() {
+        Optional<LostCommits> loss = risks.stream()
+                .map(CommitRisk::certainty)
+                .max(Comparator.naturalOrder())
+                .map(certainty -> new LostCommits(certainty, context.request().uid()));
+        if (loss.isEmpty() || loss.equals(stored())) {
+            return Optional.empty();
+        }
+        if (context.mustStop()) {
+            return Optional.of("this node may no longer record the loss of commits");
+        }
+        return context.tasks()
+                .await(context.services()
+                        .log()
+                        .propose(new MetadataChange.PutTag(
+                                successor, LostCommits.TAG, loss.get().toTag()))
+                        .handle((outcome, error) -> Optional.ofNullable(error)
+                                .map(cause -> "failed to record the loss of commits: " + cause.getMessage())));
+    }
+
+    private Optional<LostCommits> stored() {
+        return Optional.ofNullable(
+                        context.services().log().state().metadata().tags().get(successor))
+                .flatMap(LostCommits::inTags);
+    }
+
+    /**
+     * Describes transactions that the successor lacks. Empty if none are known, or if semi-sync guarantees
+     * that no client saw them commit.
+     */
+    private List<String> describeMissingCommits() {
+        List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
+        Predicate<Member> isReachableAndIntact = replica -> replica.isLastCheckValid()
+                && !plan.lostReplicas().containsKey(replica.key())
+                && !plan.replicasAhead().contains(replica.key())
+                && !restartedReplicas.contains(replica.key());
+        if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isReachableAndIntact)) {
+            return List.of();
+        }
+        if (plan.replicasAhead().equals(List.of(successor))) {
+            return List.of(successor + " is promoted without the transactions in its relay logs. Save them from "
+                    + failure.failed() + " before rebuilding that server");
+        }
+        if (plan.leavesTransactionsBehind()) {
+            return List.of(successor + " is promoted but lacks transactions that only " + plan.replicasAhead()
+                    + " received. Save them from the relay logs or tables there before repointing or restarting"
+                    + " those replicas");
+        }
+        boolean hasUnreachableReplica = failure.topology().replicasOf(failure.failed()).stream()
+                .anyMatch(replica -> !replica.isLastCheckValid());
+        // The planner of a lossless cluster has judged whether these transactions were acknowledged.
+        if (plan.loss().isEmpty()
+                || plan.acceptedRisk().isPresent()
+                || AcknowledgerQuorum.of(failure, context.policy()).isPresent()) {
+            return List.of();
+        }
+        if (!hasUnreachableReplica) {
+            return List.of(successor + " is promoted but lacks transactions that only " + failure.failed()
+                    + " holds. Save them from there"
+                    + " before rebuilding that server; FailMasterPromotionOnKnownLoss refuses such a failover");
+        }
+        return List.of(successor + " is promoted but lacks transactions that an unreachable replica may hold: "
+                + plan.loss().get().transactions() + ". Save them from there or from " + failure.failed()
+                + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover");
+    }
+}

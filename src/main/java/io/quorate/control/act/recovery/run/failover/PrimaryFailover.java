@@ -1,0 +1,551 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.CommitRisk;
+import io.quorate.control.act.recovery.plan.Freeze;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.PlanResult;
+import io.quorate.control.act.recovery.plan.Preparation;
+import io.quorate.control.act.recovery.plan.RecoveryPlan;
+import io.quorate.control.act.recovery.plan.Refusal;
+import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.plan.failover.SemiSyncRelease;
+import io.quorate.control.act.recovery.plan.failover.StalledCatchUp;
+import io.quorate.control.act.recovery.run.Blockages;
+import io.quorate.control.act.recovery.run.IntentWriter;
+import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.Procedure;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryRequest;
+import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.RecoveryRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Replaces a failed primary with one of its replicas. Start at {@link #failOver}; the methods below it follow the order
+ * of the {@link FailoverPhase phases}. {@link FailedPrimary} holds the checks on the old primary, and
+ * {@link Repointing} the work after the promotion. To "freeze" means to stop the replicas' I/O threads and read their
+ * positions.
+ *
+ * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the
+ * replicas and selects a candidate again; or it throws {@link FailoverAborted}, which {@link FailoverUndo} handles.
+ *
+ * <p>If the old primary comes back before the candidate's replication is reset, the failover is aborted. If it comes
+ * back later, it is set read-only before the candidate becomes writable.
+ */
+public final class PrimaryFailover implements Procedure {
+
+    private final RecoveryContext context;
+    private final RecoveryRequest request;
+    private final Tasks tasks;
+    private final DeadPrimaryPlanner planner;
+    private final IntentWriter intentWriter;
+    private final FailedPrimary oldPrimary;
+    private final LivePrimary livePrimary;
+    private final BlockedCandidates blockedCandidates;
+    private final UnavailableTransactions unavailableTransactions;
+    private final PhaseTimer phaseTimer;
+    private final FailoverState state;
+    private final CandidateSteps candidateSteps;
+    private final Resumption resumption;
+    private final FailoverUndo undo;
+
+    public PrimaryFailover(RecoveryContext context) {
+        this.context = context;
+        this.request = context.request();
+        this.tasks = context.tasks();
+        this.planner = new DeadPrimaryPlanner(context.policy());
+        this.intentWriter = new IntentWriter(context);
+        this.state = new FailoverState(context);
+        this.oldPrimary = new FailedPrimary(context, state.failure);
+        this.livePrimary = new LivePrimary(context, planner, state.progress);
+        this.blockedCandidates = new BlockedCandidates(context, planner);
+        this.unavailableTransactions = new UnavailableTransactions(planner);
+        this.phaseTimer = new PhaseTimer(context);
+        this.candidateSteps = new CandidateSteps(context, planner, state);
+        this.resumption = new Resumption(context, planner, intentWriter, state, candidateSteps);
+        this.undo = new FailoverUndo(context, state, livePrimary, phaseTimer);
+    }
+
+    @Override
+    public Optional<RecoveryRecord.Result> refusal() {
+        if (!QueryRetry.isNeeded(state.failure.topology(), state.failure.failed(), context.policy())
+                && planner.prepare(state.failure) instanceof Refusal refusal) {
+            FailoverAborted.reasonsFor(refusal).forEach(state::recordError);
+            return Optional.of(state.progress.failureResult());
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public RecoveryRecord.Result failed(String reason) {
+        state.recordError(reason);
+        return state.progress.failureResult();
+    }
+
+    @Override
+    public ProcedureResult run() {
+        phaseTimer.start();
+        try {
+            return failOver();
+        } catch (FailoverAborted aborted) {
+            return undo.run(aborted);
+        } catch (RuntimeException e) {
+            return undo.run(undo.afterInternalError(e));
+        } finally {
+            phaseTimer.stop();
+        }
+    }
+
+    private ProcedureResult failOver() throws FailoverAborted {
+        Optional<ChosenCandidate> alreadyPromoted = resumption.findPromotedCandidate();
+        if (alreadyPromoted.isPresent()) {
+            alreadyPromoted.get().isInherited = true;
+            livePrimary.stopWritesAgain(state.failure);
+            if (makeWritable(alreadyPromoted.get())) {
+                return repoint(alreadyPromoted.get());
+            }
+            resumption.abandonPromotion(alreadyPromoted.get().key());
+        }
+        resumption.settleCatchUp();
+        inspect();
+        awaitIntent();
+        stopWritesOnLivePrimary();
+        releaseSemiSyncWaits();
+        AcknowledgerRecheck.awaitReconnects(context, state.failure);
+
+        ChosenCandidate candidate;
+        do {
+            freeze();
+            candidate = select();
+        } while (!(catchUp(candidate) && fence(candidate) && promote(candidate) && makeWritable(candidate)));
+        return repoint(candidate);
+    }
+
+    // Inspect
+
+    /** Reads the replicas, checks that the primary is still down, and plans the freeze. */
+    private void inspect() throws FailoverAborted {
+        phaseTimer.enter(FailoverPhase.INSPECT);
+        state.failure =
+                state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
+        if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
+            // Propose the intent now, so that its commit overlaps the reads below.
+            intentWriter.proposeStop(expectedFreeze.stoppedReplicas());
+        }
+
+        Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
+        state.failure = state.failure.withReprobedPositions(measurement.positions());
+        Optional<InstanceKey> reconnectedReplica = state.failure.reconnectedReplica();
+        CompletionStage<Optional<String>> returnCheck =
+                tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnectedReplica));
+        state.blockedReplicas.putAll(
+                Blockages.findAndRecord(measurement.positions().values(), context));
+        state.failure = state.failure.withReprobedPositions(
+                measurement.withBlockages(state.blockedReplicas).positions());
+        Optional<String> evidence = tasks.await(returnCheck);
+        if (evidence.isEmpty()) {
+            evidence = oldPrimary.recheckReplicas(measurement, intentWriter);
+        }
+
+        Preparation preparation = planner.prepare(state.failure, measurement.failures());
+        state.freeze = preparation instanceof Freeze plannedFreeze
+                ? plannedFreeze
+                : planner.freezeOfInterruptedRecovery(state.failure);
+        if (evidence.isPresent()) {
+            throw primaryBackBeforeFreeze(evidence.get());
+        }
+        if (preparation instanceof Refusal refusal) {
+            throw new FailoverAborted(
+                    request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    refusal);
+        }
+        // Only the failures are kept: a position is not final until the freeze.
+        Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());
+        failures.putAll(measurement.failures());
+        state.measurement = new Measurement(Map.of(), failures, Map.of(), Set.of());
+    }
+
+    /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
+    private void awaitIntent() throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));
+    }
+
+    /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
+    private void stopWritesOnLivePrimary() throws FailoverAborted {
+        if (request.primaryMayBeRunning()) {
+            livePrimary.stopWrites(state.failure);
+            state.failure = new LastCommitWait(context, planner).await(state.failure, livePrimary.hasStoppedWrites());
+        }
+    }
+
+    /**
+     * Releases appliers that wait for a semi-sync acknowledgement. These replicas still count as blocked afterwards,
+     * because their backlog may be long.
+     */
+    private void releaseSemiSyncWaits() {
+        Plan releasePlan = SemiSyncRelease.plan(state.failure.topology(), state.blockedReplicas);
+        if (!releasePlan.isEmpty()) {
+            state.failure = SemiSyncRelease.withSourceSideDisabled(
+                    state.failure, Progress.changedServers(context.run(releasePlan)));
+        }
+    }
+
+    // Freeze
+
+    /** Stops the replicas' I/O threads and reads their positions, which are then final. */
+    private void freeze() throws FailoverAborted {
+        do {
+            phaseTimer.enter(FailoverPhase.FREEZE);
+            Set<InstanceKey> notApplyingReplicas = new HashSet<>(state.blockedReplicas.keySet());
+            notApplyingReplicas.addAll(state.measurement.stalledCandidates().keySet());
+            PlanReport report = context.run(state.freeze
+                    .withoutRelayLogWait(notApplyingReplicas)
+                    .planWithout(state.measurement.failures().keySet()));
+            state.progress.addParticipants(report);
+            FailoverAborted.throwIfInterrupted(report.guardRejection());
+            state.measurement =
+                    state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
+        } while (oldPrimary.waitIfOnlyStalled(state.measurement));
+        state.measurement = AcknowledgerRecheck.run(context, state.failure, state.measurement);
+    }
+
+    // Select
+
+    /**
+     * Chooses the candidate. If waiting for a blocked replica would give a better candidate, waits and then freezes the
+     * replicas again.
+     */
+    private ChosenCandidate select() throws FailoverAborted {
+        while (true) {
+            phaseTimer.enter(FailoverPhase.SELECT);
+            PlanResult decision = planner.decide(state.failure, state.measurement);
+            if (decision instanceof Refusal refusal) {
+                if (!canAwaitIoThreads()) {
+                    throw new FailoverAborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
+                }
+                awaitIoThreadsInNextFreeze("no other replica may be promoted");
+            } else if (decision instanceof RecoveryPlan plan && !waitForBetterCandidate(plan)) {
+                return new ChosenCandidate(plan);
+            }
+            freeze();
+        }
+    }
+
+    /** Returns false if the plan should be carried out now. */
+    private boolean waitForBetterCandidate(RecoveryPlan plan) throws FailoverAborted {
+        Optional<String> reason = blockedCandidates
+                .reasonToAwaitIoThreads(state.failure, plan, state.measurement)
+                .or(() -> livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
+                        .filter(replica -> !state.blockedReplicas.containsKey(replica))
+                        .findFirst()
+                        .map(replica -> replica + " could acknowledge further commits"));
+        if (reason.isPresent() && canAwaitIoThreads()) {
+            awaitIoThreadsInNextFreeze(reason.get());
+            return true;
+        }
+        List<ReplicaPosition> awaitedReplicas =
+                blockedCandidates.replicasWorthAwaiting(state.failure, plan, state.measurement);
+        if (awaitedReplicas.isEmpty()) {
+            return false;
+        }
+        try (FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn()) {
+            blockedCandidates.awaitAnyUnblocked(awaitedReplicas, poll).forEach(state.blockedReplicas::remove);
+            abortIfPrimaryIsBack(poll.evidence());
+        }
+        return true;
+    }
+
+    /**
+     * Whether an I/O thread is still connecting, and a further freeze could wait for it to stop. The first freeze does
+     * not wait for a thread that is connecting to a hung primary.
+     */
+    private boolean canAwaitIoThreads() {
+        return !state.measurement.connectingReplicas().isEmpty() && state.freeze.hasBlockingAlternative();
+    }
+
+    private void awaitIoThreadsInNextFreeze(String reason) {
+        for (InstanceKey replica : state.measurement.connectingReplicas()) {
+            context.record("the I/O thread of " + replica + " has not stopped. If it is waiting for a response from "
+                    + state.failure.failed() + ", STOP REPLICA takes up to a minute; " + reason);
+        }
+        state.freeze = state.freeze.asBlocking();
+    }
+
+    // Catch up
+
+    /** The candidate applies its relay logs and fetches the transactions that only other replicas have. */
+    private boolean catchUp(ChosenCandidate candidate) throws FailoverAborted {
+        phaseTimer.enter(FailoverPhase.CATCH_UP);
+        unavailableTransactions.remember(state.measurement);
+        // Propose the intent now; its commit is awaited just before the promotion.
+        intentWriter.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
+        state.acknowledgers.propose(candidate.plan.semiSyncRoles());
+        context.services().activity().proxiesOf(state.failure.failed()).expect(candidate.key());
+        context.recordAll(describeChoice(candidate.plan));
+
+        FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
+        CatchUpWatch watch = CatchUpWatch.start(
+                context, new StalledCatchUp(planner, state.failure, candidate.plan), state.measurement);
+        PlanReport report;
+        try (poll;
+                watch) {
+            report = context.runGuarded(candidate.plan.catchUp(), poll.and(watch));
+        }
+
+        Optional<String> evidence = poll.evidence();
+        if (!report.ranToCompletion() && report.guardRejection().isEmpty() && evidence.isPresent()) {
+            state.progress.addParticipants(report);
+            state.catchUpUndo.recordAbandoned(report);
+            throw primaryBackAfterFreeze(evidence.get());
+        }
+        Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
+        if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
+            state.progress.addParticipants(report);
+            state.catchUpUndo.record(report);
+            state.replaceMeasurement(measurementAfterStall.get());
+            return false;
+        }
+        if (!candidateSteps.evaluateReport(candidate, report)) {
+            return false;
+        }
+        new AppliedPositionReplanner(context, planner)
+                .correct(state.failure, candidate.plan, state.measurement, report)
+                .ifPresent(correction -> {
+                    candidate.plan = correction.plan();
+                    state.measurement = correction.measurement();
+                });
+        return true;
+    }
+
+    private static List<String> describeChoice(RecoveryPlan plan) {
+        List<String> messages = new ArrayList<>();
+        plan.verdicts().forEach(verdict -> messages.add(verdict.describe()));
+        messages.addAll(plan.lossDescriptions());
+        plan.acceptedRisk().map(CommitRisk::description).ifPresent(messages::add);
+        // Announce the wait in advance: a step appears in the timeline only when it ends, and this step may take
+        // minutes.
+        plan.firstWaitStep()
+                .ifPresent(step -> messages.add(
+                        "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
+        return messages;
+    }
+
+    // Fence
+
+    /**
+     * Waits for the fencing of an isolated primary, runs the fencing hooks, and checks once more that the old primary
+     * is down. Always returns true or throws.
+     */
+    private boolean fence(ChosenCandidate candidate) throws FailoverAborted {
+        phaseTimer.enter(FailoverPhase.FENCE);
+        if (!livePrimary.hasStoppedWrites()) {
+            oldPrimary.waitForIsolatedPrimaryToBeFenced(state.measurement);
+        }
+        Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
+        if (veto.isPresent()) {
+            throw new FailoverAborted(
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
+                            + "; restarting the replicas' I/O threads; no replica is promoted");
+        }
+        abortIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+        return true;
+    }
+
+    // Promote
+
+    /** Checks that the candidate has executed everything that the replicas received, then resets its replication. */
+    private boolean promote(ChosenCandidate candidate) throws FailoverAborted {
+        phaseTimer.enter(FailoverPhase.PROMOTE);
+        InstanceKey key = candidate.key();
+        Plan readPlan = Plan.of(Stage.of(
+                "Check that " + key + " has all transactions",
+                ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key))));
+        if (!candidateSteps.run(candidate, readPlan)) {
+            return false;
+        }
+        ReplicationStatus status =
+                Objects.requireNonNull(candidate.stepsReport.statuses().get(key));
+        ReplicaPosition position = new ReplicaPosition(key, status.channels(), status.executed());
+        Optional<String> shortfall = planner.describeShortfall(state.failure, state.measurement, position);
+        if (shortfall.isPresent()) {
+            candidateSteps.recordNotPromoted(key + ": " + shortfall.get());
+            state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
+            return false;
+        }
+        candidate.setExecutedGtids(status.executed(), context);
+        candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
+        if (candidate.lossDescription.isPresent()
+                && state.failure.designatedSuccessor().isEmpty()
+                && planner.needsOperatorForKnownLoss(state.failure)) {
+            throw new FailoverAborted(
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
+        }
+        if (candidate.lossDescription.isPresent()
+                && context.policy().constraints().refusesKnownLoss()) {
+            throw new FailoverAborted(
+                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
+        }
+        awaitIntent();
+        FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
+        state.resetCandidates.add(key);
+        return candidateSteps.run(candidate, candidate.plan.promotion());
+    }
+
+    // Make writable
+
+    /**
+     * Makes the candidate writable. If a server answers at the old primary's address by now, that server is set
+     * read-only first.
+     */
+    private boolean makeWritable(ChosenCandidate candidate) throws FailoverAborted {
+        phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
+        FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        if (candidate.plan.makeWritable().isEmpty() || candidate.restartLoss.isPresent()) {
+            return true;
+        }
+        if (oldPrimary.isReachable()) {
+            context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
+            state.hasPrimaryReturnedLate = true;
+            PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
+            FailoverAborted.throwIfInterrupted(report.guardRejection());
+            if (!report.failures().isEmpty()) {
+                state.recordError("replication stays stopped on "
+                        + state.measurement.positions().keySet());
+                throw new FailoverAborted(
+                        Undo.NOTHING,
+                        report.failures().get(0).describeState() + "; " + candidate.key()
+                                + " stays read-only with replication reset, because the old primary may still accept"
+                                + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
+            }
+        }
+        LateReturnWatch watch = LateReturnWatch.start(
+                context, oldPrimary::isReachable, planner.setReturnedPrimaryReadOnly(state.failure));
+        PlanReport report;
+        try (watch) {
+            report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);
+            report = finishAfterUnknownEffect(candidate, report);
+        }
+        if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
+            state.hasPrimaryReturnedLate = true;
+            state.recordError(
+                    state.failure.failed() + " came back while " + candidate.key()
+                            + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
+        }
+        return candidateSteps.evaluateReport(candidate, report);
+    }
+
+    /**
+     * Returns the report that decides about the candidate. A candidate that either attempt may have left
+     * writable is fenced. An old primary that has returned meanwhile may have taken writes, and rules out a
+     * second attempt.
+     */
+    private PlanReport finishAfterUnknownEffect(ChosenCandidate candidate, PlanReport report) {
+        state.progress.addParticipants(report);
+        return new CandidateRecheck(context, state.failure.topology(), candidate, () -> isOnlyChoice(candidate))
+                .remainingSteps(report)
+                .filter(steps -> !oldPrimary.isReachable())
+                .map(context::run)
+                .filter(second -> second.ranToCompletion()
+                        || second.guardRejection().isPresent()
+                        || CandidateSteps.mayBeWritable(second.abortingFailure().orElseThrow()))
+                .orElse(report);
+    }
+
+    /** Whether giving up the candidate would leave the cluster without a primary. */
+    private boolean isOnlyChoice(ChosenCandidate candidate) {
+        return !request.primaryMayBeRunning()
+                && state.measurement.positions().containsKey(candidate.key())
+                && planner.decide(state.failure, state.measurement.withFailure(candidate.key(), "it is unreachable"))
+                        instanceof Refusal
+                && !oldPrimary.isReachable();
+    }
+
+    // Repoint
+
+    private ProcedureResult repoint(ChosenCandidate candidate) {
+        phaseTimer.enter(FailoverPhase.REPOINT);
+        candidate.lossDescription.ifPresent(context::record);
+        CompletionStage<List<String>> unmeasuredServerCheck =
+                new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
+        ProcedureResult repointResult = new Repointing(
+                        context, planner, state.progress, state.failure, candidate.plan, state.measurement)
+                .run();
+        state.resetCandidates.remove(candidate.key());
+        undo.tagResetCandidates();
+        LossReport losses = new LossReport(context, state.failure, candidate);
+        losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
+        losses.add(
+                Certainty.POSSIBLE,
+                livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
+                        .map(
+                                replica -> "neither " + state.failure.failed() + " nor its semi-sync replica "
+                                        + replica + " could be stopped, so " + candidate.key()
+                                        + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs")
+                        .toList());
+        if (candidate.lossDescription.isPresent()) {
+            losses.add(
+                    Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
+        }
+        Optional<String> interruption = repointResult.interruption().or(losses::commit);
+        return new ProcedureResult(
+                repointResult
+                        .result()
+                        .withFailure(losses.descriptions())
+                        .withFailure(candidate.unprotectedWrites.stream().toList()),
+                interruption);
+    }
+
+    // Early exits
+
+    private static void abortIfPrimaryIsBack(Optional<String> evidence) throws FailoverAborted {
+        if (evidence.isPresent()) {
+            throw primaryBackAfterFreeze(evidence.get());
+        }
+    }
+
+    /** Aborts the failover, because continuing would lose what the primary has committed since its return. */
+    private static FailoverAborted primaryBackAfterFreeze(String evidence) {
+        return new FailoverAborted(
+                Undo.RESTART_REPLICAS,
+                "the primary came back while the replicas' I/O threads were stopped: " + evidence
+                        + "; restarting the I/O threads; no replica is promoted");
+    }
+
+    /**
+     * Aborts the failover before it has stopped any replica. If it resumes an interrupted recovery, the replicas are
+     * restarted anyway, because that recovery may have stopped them.
+     */
+    private FailoverAborted primaryBackBeforeFreeze(String evidence) {
+        return request.inheritedIntent().isEmpty()
+                ? new FailoverAborted(
+                        Undo.NOTHING,
+                        "the primary came back before anything was done: " + evidence + "; nothing was changed")
+                : new FailoverAborted(
+                        Undo.RESTART_REPLICAS,
+                        "the primary came back: " + evidence
+                                + "; restarting the replicas' I/O threads; no replica is promoted");
+    }
+}

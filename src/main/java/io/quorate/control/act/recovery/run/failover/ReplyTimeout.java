@@ -1,0 +1,48 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.base.concurrent.Tasks;
+import java.time.Duration;
+import java.util.Collection;
+
+/**
+ * Closes connections whose call has had no reply for a few seconds. A server whose status query hangs may still answer
+ * pings, and would otherwise delay a failover for the whole statement timeout. Each reply restarts the timer, so a slow
+ * call to a distant server is not interrupted.
+ */
+final class ReplyTimeout implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    private final Collection<ServerGateway> servers;
+    private final Tasks tasks;
+    private volatile boolean isClosed;
+
+    private ReplyTimeout(Collection<ServerGateway> servers, Tasks tasks) {
+        this.servers = servers;
+        this.tasks = tasks;
+    }
+
+    /** Watches the servers' connections until the returned object is closed. */
+    static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
+        ReplyTimeout replyTimeout = new ReplyTimeout(servers, tasks);
+        tasks.schedule(CHECK_INTERVAL, replyTimeout::check);
+        return replyTimeout;
+    }
+
+    private void check() {
+        if (!isClosed) {
+            servers.stream()
+                    .filter(server -> server.replyWaitTime()
+                            .filter(wait -> wait.compareTo(TIMEOUT) > 0)
+                            .isPresent())
+                    .forEach(ServerGateway::close);
+            tasks.schedule(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

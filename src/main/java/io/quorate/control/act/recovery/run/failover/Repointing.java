@@ -1,0 +1,401 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.plan.EventHandover;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.Position;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.RecoveryPlan;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.SemiSyncRoles;
+import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
+import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
+import io.quorate.control.act.recovery.plan.retry.PromotionPoint;
+import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.Procedure.ProcedureResult;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.PromotionChanges;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.ReplicaMoves;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The last phase of a {@link PrimaryFailover}: fences the old primary, publishes the new primary, repoints the replicas
+ * and checks that commits work. The promotion is never undone here; problems are reported in the result.
+ *
+ * <p>A replica that cannot be repointed yet is retried in the background after the recovery. A replica that can never
+ * be repointed is detached.
+ */
+final class Repointing {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final RecoveryContext context;
+    private final Tasks tasks;
+    private final DeadPrimaryPlanner planner;
+    private final Progress progress;
+    private final PrimaryFailure failure;
+    private final RecoveryPlan plan;
+    private final Measurement measurement;
+    private final InstanceKey successor;
+    private final PromotionChanges changes;
+    private final ReplicaMoves moves;
+
+    /** The replicas to retry in the background, each with the reason. */
+    private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
+
+    private final List<InstanceKey> replicasToDetach = new ArrayList<>();
+
+    Repointing(
+            RecoveryContext context,
+            DeadPrimaryPlanner planner,
+            Progress progress,
+            PrimaryFailure failure,
+            RecoveryPlan plan,
+            Measurement measurement) {
+        this.context = context;
+        this.tasks = context.tasks();
+        this.planner = planner;
+        this.progress = progress;
+        this.failure = failure;
+        this.plan = plan;
+        this.measurement = measurement;
+        this.successor = plan.successor();
+        this.changes = new PromotionChanges(context.request(), context.policy());
+        this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
+    }
+
+    ProcedureResult run() {
+        context.record(successor + " is promoted");
+        switchProxies();
+        // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
+        context.services().activity().fences().fence(context, plan.fencing());
+        recordPlannedLosses();
+        plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
+        context.propose(changes.forFailover(successor, context.services()));
+        CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
+                ? context.readBinlogEndOnOpenConnection(successor)
+                : context.readBinlogEnd(successor);
+
+        deferReplicasThatMayStillReceive();
+        ReplicaMoves.MoveOutcome moveOutcome = moves.run(
+                plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
+        progress.addParticipants(moveOutcome.report());
+        BinlogCoordinates binlogEnd = tasks.await(binlogEndRead);
+        Optional<String> interruption = moveOutcome.report().guardRejection();
+        if (interruption.isPresent()) {
+            progress.addError("not all replicas were repointed: " + interruption.get());
+            return new ProcedureResult(result(binlogEnd), interruption);
+        }
+
+        CompletionStage<List<String>> commitProblems = startCommitCheck(moveOutcome);
+        classifyUnmovedReplicas(moveOutcome);
+        context.request().inheritedIntent().ifPresent(this::markEarlierCandidatesLost);
+        recordOutcome();
+        rememberPromotionPoint();
+        context.propose(changes.downtimes(progress.lostReplicas().keySet(), tasks.instant()));
+        CompletionStage<Void> retriesStored = moves.retryLater(pendingRetries);
+        interruption = detachLostReplicas();
+        tasks.await(retriesStored);
+        if (!pendingRetries.isEmpty()) {
+            // A deposed leader cannot store the retries, so the next leader must resume the recovery.
+            interruption = interruption.or(context.lease()::rejectionReason);
+        }
+        enableEvents();
+        return new ProcedureResult(result(binlogEnd).withFailure(tasks.await(commitProblems)), interruption);
+    }
+
+    /** Other moves may have to search the successor's binary log. */
+    private boolean areAllMovesByGtid() {
+        return stepsPerServer(plan.repointing())
+                .flatMap(replica -> replica.steps().stream())
+                .noneMatch(step -> step instanceof Step.ChangeSource change
+                        && change.position().isPresent());
+    }
+
+    /** Such a replica may be ahead of the successor by now. The retry stops it first, and then compares the two. */
+    private void deferReplicasThatMayStillReceive() {
+        measurement.connectingReplicas().stream()
+                .filter(replica -> context.request().primaryMayBeRunning())
+                .forEach(replica -> pendingRetries.put(replica, "its I/O thread could not be stopped"));
+    }
+
+    /** Never waits for a proxy. The leader's periodic check corrects a proxy that misses the switch. */
+    private void switchProxies() {
+        context.services()
+                .activity()
+                .proxiesOf(failure.failed())
+                .switchTo(successor, context)
+                .thenAccept(failures -> failures.forEach(problem -> context.record("not switched yet: " + problem)));
+    }
+
+    private void recordPlannedLosses() {
+        plan.lossDescriptions().forEach(progress::addError);
+        RestartedReplicas.of(failure).warnings().forEach(progress::addError);
+        progress.setLoss(plan.loss());
+        plan.lostReplicas().forEach(progress::addLostReplica);
+    }
+
+    /** Warns if the new primary of a lossless cluster will commit without a replica. */
+    private void reportDurability(SemiSyncRoles roles) {
+        if (roles.record().isPresent() && roles.count() == 0) {
+            String warning =
+                    successor + " commits without semi-sync until it has the plugins and an acknowledging replica";
+            progress.addError(warning);
+            context.record(warning);
+        }
+    }
+
+    /**
+     * If the old primary used semi-sync and it might be off on the successor, stores the old settings in a tag on the
+     * successor. The leader applies them once enough semi-sync replicas are connected.
+     */
+    private void deferSemiSync() {
+        Optional<SemiSync> oldSemiSync = failure.topology()
+                .member(failure.failed())
+                .flatMap(PrimaryRole::withIntendedSemiSync)
+                .map(Instance::semiSync)
+                .filter(SemiSync::sourceEnabled);
+        // In a resumed recovery, neither the plan nor the topology shows whether the promotion has enabled semi-sync,
+        // so the tag is always set.
+        if (oldSemiSync.isEmpty()
+                || !context.policy().promotion().appliesMySqlPromotion()
+                || !(isResumed() || isSemiSyncOff())) {
+            return;
+        }
+        context.propose(List.of(new MetadataChange.PutTag(
+                successor,
+                SemiSyncSettings.PENDING_TAG,
+                SemiSyncSettings.of(oldSemiSync.get()).toTag())));
+        if (!isResumed()) {
+            String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
+                    + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;
+            progress.addError(warning);
+            context.record(warning);
+        }
+    }
+
+    /**
+     * Checks in the background that the successor can commit, and returns the problems found. Sends no query if
+     * semi-sync is off and no lock blocked the successor before its promotion.
+     */
+    private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.MoveOutcome moveOutcome) {
+        if (!context.policy().promotion().appliesMySqlPromotion()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        boolean expectsReplicas = moveOutcome.report().servers().stream()
+                        .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
+                || moveOutcome.deferred().keySet().stream()
+                        .anyMatch(context.services().activity()::isMoving);
+        CommitCheck check = new CommitCheck(context, successor);
+        return tasks.fork(() -> {
+            Optional<String> problem = check.describeBlockingLock(measurement);
+            if (problem.isEmpty() && mayUseSemiSync()) {
+                problem = check.describeMissingAcknowledgements(expectsReplicas);
+            }
+            problem.ifPresent(context::record);
+            return problem.stream().toList();
+        });
+    }
+
+    /**
+     * Sorts the replicas that do not follow the successor into {@link #pendingRetries} and {@link #replicasToDetach}.
+     */
+    private void classifyUnmovedReplicas(ReplicaMoves.MoveOutcome moveOutcome) {
+        pendingRetries.putAll(moveOutcome.deferred());
+        pendingRetries.forEach(
+                (key, reason) -> progress.addError(key + " does not follow " + successor + " yet: " + reason));
+
+        plan.lostReplicas().forEach((key, reason) -> {
+            boolean isHung =
+                    failure.topology().member(key).filter(ReplicaMoves::isHung).isPresent();
+            if (isHung || measurement.failures().containsKey(key)) {
+                pendingRetries.put(key, reason);
+            } else if (!plan.replicasAhead().contains(key)) {
+                // Do not detach a replica with transactions that the successor lacks. Detaching deletes the relay logs,
+                // which may hold the only copy.
+                replicasToDetach.add(key);
+            }
+        });
+
+        for (ServerStepsReport failedSteps : moveOutcome.report().failures()) {
+            progress.addError(failedSteps.describeState());
+            boolean isOnlyNotStarted =
+                    failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
+            if (ReplicaMoves.isStuck(failedSteps) || isOnlyNotStarted) {
+                pendingRetries.put(failedSteps.key(), failedSteps.describeState());
+            } else if (!Progress.isRepointedAndStarted(failedSteps)) {
+                progress.addLostReplica(failedSteps.key(), failedSteps.describeState());
+                // With semi-sync, the successor's commits may wait for this replica.
+                if (mayUseSemiSync()
+                        || failedSteps
+                                .failure()
+                                .filter(step -> step.outcome().isEffectUnknown())
+                                .isPresent()) {
+                    pendingRetries.put(failedSteps.key(), failedSteps.describeState());
+                } else {
+                    replicasToDetach.add(failedSteps.key());
+                }
+            }
+        }
+    }
+
+    /**
+     * A candidate that the interrupted recovery reset and then abandoned looks like the read-only primary of another
+     * cluster. Marking it as lost gives it a downtime, which keeps other recoveries from making it writable.
+     */
+    private void markEarlierCandidatesLost(RecoveryRecord.RecoveryIntent inheritedIntent) {
+        List<InstanceKey> replicasOutsideTopology = inheritedIntent.stoppedReplicas().stream()
+                .filter(key ->
+                        !key.equals(successor) && failure.topology().member(key).isEmpty())
+                .toList();
+        context.probeAll(replicasOutsideTopology, PROBE_TIMEOUT).forEach((key, server) -> {
+            if (server.channels().isEmpty()) {
+                progress.addLostReplica(key, "the interrupted recovery reset its replication and did not promote it");
+                server.replicas().forEach(replica -> reportReplicaOfLostServer(replica, key));
+            }
+        });
+    }
+
+    private void recordOutcome() {
+        progress.lostReplicas().forEach((key, reason) -> context.record("lost: " + key + ": " + reason));
+        progress.lostReplicas().keySet().forEach(this::reportReplicasOf);
+        context.record("finished repointing the other replicas");
+        stepsPerServer(plan.repointing())
+                .filter(replica -> !progress.lostReplicas().containsKey(replica.key()))
+                .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
+                .forEach(replica -> context.record(replica.key()
+                        + " was stopped before the recovery and stays stopped; run start-replica to replicate from "
+                        + successor));
+    }
+
+    /**
+     * Reports the replicas that stay below a lost server. If that server was already unreachable at the diagnosis,
+     * its replicas are repointed, so there is nothing to report.
+     */
+    private void reportReplicasOf(InstanceKey lostServer) {
+        if (failure.topology()
+                .member(lostServer)
+                .filter(Member::isLastCheckValid)
+                .isEmpty()) {
+            return;
+        }
+        failure.topology().replicasOf(lostServer).stream()
+                .map(Member::key)
+                .filter(replica -> !replica.equals(failure.failed())
+                        && !measurement.positions().containsKey(replica))
+                .forEach(replica -> reportReplicaOfLostServer(replica, lostServer));
+    }
+
+    private void reportReplicaOfLostServer(InstanceKey replica, InstanceKey lostServer) {
+        String warning = replica + " replicates from the lost server " + lostServer + ", and does not follow "
+                + successor + " until " + lostServer + " replicates again";
+        progress.addError(warning);
+        context.record(warning);
+    }
+
+    /**
+     * Stores the coordinates at which a replica without GTIDs can start when it is repointed later. The matching
+     * position in the old primary's binary log comes from a replica in {@link #pendingRetries}. That replica must be
+     * planned to start at the end of the successor's binary log, which means that it has read exactly as far as the
+     * successor.
+     */
+    private void rememberPromotionPoint() {
+        Optional<Position> binlogEnd = Optional.of(new Position.EndOfLog(successor));
+        stepsPerServer(plan.repointing().restrictTo(pendingRetries::containsKey))
+                .flatMap(replica -> replica.steps().stream())
+                .flatMap(step -> step instanceof Step.ChangeSource change
+                                && change.position().equals(binlogEnd)
+                        ? channelAtIoThreadStop(change)
+                        : Stream.empty())
+                .findFirst()
+                .flatMap(channel -> context.lastReadBinlogEnd(successor)
+                        .map(end -> new PromotionPoint(channel.readCoordinates(), successor, end)))
+                .ifPresent(point -> context.services()
+                        .activity()
+                        .promotionPoints()
+                        .put(context.request().uid(), point));
+    }
+
+    private Stream<ReplicationChannel> channelAtIoThreadStop(Step.ChangeSource change) {
+        return Stream.ofNullable(measurement.positions().get(change.key()))
+                .flatMap(position -> position.channels().stream())
+                .filter(channel -> channel.name().equals(change.channel()));
+    }
+
+    /** Returns why the detaching was interrupted, if it was. */
+    private Optional<String> detachLostReplicas() {
+        ReplicaMoves.MoveOutcome detachOutcome =
+                moves.run(planner.detach(failure, replicasToDetach), measurement.positions());
+        detachOutcome.deferred().forEach((key, reason) -> context.record(key + " is not detached: " + reason));
+        return detachOutcome.report().guardRejection();
+    }
+
+    /** Enables on the successor the scheduled events that ran on the old primary. */
+    private void enableEvents() {
+        RecoveryPolicy.Promotion promotion = context.policy().promotion();
+        if (!promotion.appliesMySqlPromotion() || !promotion.movesScheduledEvents()) {
+            return;
+        }
+        failure.topology()
+                .member(failure.failed())
+                .map(PrimaryRole::intendedEvents)
+                .filter(events -> !events.isEmpty())
+                .ifPresent(events -> context.run(EventHandover.setEnabledPlan(successor, events, true))
+                        .failures()
+                        .forEach(failedSteps -> progress.addError(failedSteps.describeState())));
+    }
+
+    private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
+        String alias = HookContexts.aliasOf(failure.topology().member(successor));
+        return progress.successResult(successor, alias, plan.method(), binlogEnd);
+    }
+
+    private boolean mayUseSemiSync() {
+        return isResumed()
+                || plan.semiSyncRoles().map(roles -> roles.count() > 0).orElseGet(() -> !isSemiSyncOff());
+    }
+
+    private boolean isResumed() {
+        return context.request().inheritedIntent().isPresent();
+    }
+
+    /** Whether the successor is known to have had semi-sync off, and the promotion did not enable it. */
+    private boolean isSemiSyncOff() {
+        boolean isEnabledByPlan = stepsPerServer(plan.promotion())
+                .flatMap(server -> server.steps().stream())
+                .anyMatch(Step.SetSemiSync.class::isInstance);
+        return !isEnabledByPlan
+                && failure.topology()
+                        .member(successor)
+                        .flatMap(Member::instance)
+                        .filter(server -> !server.semiSync().sourceEnabled())
+                        .isPresent();
+    }
+
+    private static Stream<ServerSteps> stepsPerServer(Plan plan) {
+        return plan.stages().stream().flatMap(stage -> stage.stepsPerServer().stream());
+    }
+}

@@ -1,0 +1,478 @@
+package io.quorate.control.act.recovery.run.takeover;
+
+import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.control.act.recovery.run.AcknowledgerStore;
+import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.Procedure;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.PromotionChanges;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryProxies;
+import io.quorate.control.act.recovery.run.TimedQuery;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Swaps the roles of a healthy primary and one of its replicas, the target. {@link #takeOver} lists the steps.
+ *
+ * <p>Making the target writable is the point of no return. Any failure before it goes through {@link TakeoverUndo}. A
+ * failure after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
+ *
+ * <p>A failover pre-empts the takeover up to the write outage, and cuts the undo short. After that, finishing is the
+ * fastest way to a writable primary: the takeover goes on if the target has all transactions.
+ */
+final class PlannedTakeover implements Procedure {
+
+    /** The timeout for one query while writes are stopped. The connection's own timeout is much longer. */
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * How long to wait for transactions that the primary committed while it was being set read-only. There are few of
+     * them, and they replicate in a moment.
+     */
+    private static final Duration LATE_TRANSACTIONS_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RecoveryContext context;
+    private final Tasks tasks;
+    private final TakeoverPlan plan;
+    private final TakeoverPolicy policy;
+    private final TakeoverPreflight preflight;
+    private final TakeoverStepRunner runner;
+
+    private RecoveryProxies proxies = RecoveryProxies.NONE;
+    private boolean hasDisabledEvents;
+
+    /**
+     * The deadline of the write outage, which starts with the statement that sets the primary read-only; null before
+     * that.
+     */
+    private @Nullable Deadline writeOutage;
+
+    PlannedTakeover(RecoveryContext context, TakeoverPlan plan, TakeoverPolicy policy, TakeoverPreflight preflight) {
+        this.context = context;
+        this.tasks = context.tasks();
+        this.plan = plan;
+        this.policy = policy;
+        this.preflight = preflight;
+        this.runner = new TakeoverStepRunner(context);
+    }
+
+    @Override
+    public Optional<RecoveryRecord.Result> refusal() {
+        return preflight
+                .interveningRecovery(plan.primary())
+                .map(other -> failed("nothing was changed: recovery " + other.id() + " of "
+                        + other.failure().key()
+                        + " ran while the takeover was being checked; look at the topology, and repeat the takeover if"
+                        + " it is still needed"));
+    }
+
+    @Override
+    public List<HookPoint> preHooks() {
+        return List.of(HookPoint.PRE_GRACEFUL_TAKEOVER, HookPoint.PRE_FAILOVER);
+    }
+
+    @Override
+    public HookContext hookValues(HookPoint point, HookContext hookContext) {
+        return point == HookPoint.PRE_GRACEFUL_TAKEOVER
+                ? hookContext.withSuccessor(new HookContext.Successor(plan.target(), targetAlias(), Optional.empty()))
+                : hookContext;
+    }
+
+    @Override
+    public ProcedureResult run() {
+        plan.notes().forEach(context::record);
+        ProcedureResult outcome;
+        try {
+            outcome = takeOver();
+        } catch (RuntimeException e) {
+            // The primary may be read-only by now, so plan the remaining steps from the servers' state, as after a
+            // crash.
+            String reason = "internal error: " + e;
+            outcome = new ProcedureResult(failed(reason), Optional.of(reason));
+        } finally {
+            releaseProxies();
+        }
+        return ResumedTakeover.resumeIfStillLeader(
+                context,
+                outcome,
+                ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight, key -> Optional.empty()));
+    }
+
+    @Override
+    public RecoveryRecord.Result failed(String reason) {
+        return runner.fail(reason);
+    }
+
+    private ProcedureResult takeOver() {
+        Cutover cutover;
+        try {
+            awaitFormerLeaders();
+            preloadReplicationAccount();
+            storeIntent();
+            moveReplicasBelowTarget();
+            recheckBeforeWriteOutage();
+            disableEvents();
+            holdProxies();
+            abortIfPreempted();
+            Deadline outage = beginWriteOutage();
+            Optional<GtidSet> executed = setPrimaryReadOnly();
+            cutover = catchUp(executed, outage);
+            makeTargetWritable(outage);
+            revokeIfRolledBackMeanwhile();
+            context.record(plan.target() + " is writable; writes were unavailable for "
+                    + outage.elapsed().toMillis() + " ms");
+        } catch (TakeoverAborted aborted) {
+            return new TakeoverUndo(context, plan, policy, preflight, runner, this::releaseProxies)
+                    .run(aborted, writeOutage, hasDisabledEvents);
+        }
+        try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
+            return finish(cutover);
+        }
+    }
+
+    /**
+     * The positions at which the roles change.
+     *
+     * @param executed the primary's GTIDs when it became read-only; empty without GTIDs
+     * @param targetBinlogEnd where the target's binary log ended before it became writable; empty with GTIDs
+     */
+    private record Cutover(Optional<GtidSet> executed, Optional<BinlogCoordinates> targetBinlogEnd) {}
+
+    // Preparation: the primary still accepts writes.
+
+    private void awaitFormerLeaders() throws TakeoverAborted {
+        Optional<Duration> wait = WriteRestore.remainingTimeOfFormerLeaders(context.services(), plan.primary(), policy);
+        if (wait.isPresent()) {
+            context.record("waiting " + wait.get().toMillis()
+                    + " ms, because a former leader may still roll back an interrupted takeover");
+            context.waitUnlessPreempted(new CompletableFuture<>(), wait.get());
+            abortIfPreempted();
+        }
+    }
+
+    /** The target's commits may wait for the old primary, which needs this account even if Quorate loses the target. */
+    private void preloadReplicationAccount() {
+        try {
+            TimedQuery.run(context, plan.target(), QUERY_TIMEOUT, target -> {
+                context.connections()
+                        .preloadAccount(
+                                target.key(), plan.pair().targetChannel().name());
+                return true;
+            });
+        } catch (ServerException | TimeoutException e) {
+            context.record("the replication account of " + plan.target() + " is read again after the switch: "
+                    + e.getMessage());
+        }
+    }
+
+    /**
+     * Stores the target and the replicas to be moved in the Raft log, so that the next leader can finish or roll back
+     * the takeover if this node dies.
+     */
+    private void storeIntent() throws TakeoverAborted {
+        RecoveryIntent intent = new RecoveryIntent(plan.pausedReplicas(), Optional.of(plan.target()));
+        abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the takeover's intent"));
+        abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
+    }
+
+    private void moveReplicasBelowTarget() throws TakeoverAborted {
+        for (Plan move : plan.movesBeforeSwitch()) {
+            abortIfPreempted();
+            PlanReport report = runner.run(move);
+            abortIfInterrupted(report.guardRejection());
+            if (!report.failures().isEmpty()) {
+                throw new TakeoverAborted(
+                        "not all replicas could be moved: " + String.join("; ", TakeoverStepRunner.failures(report)));
+            }
+        }
+    }
+
+    private void recheckBeforeWriteOutage() throws TakeoverAborted {
+        Optional<String> obstacle = preflight.recheck(context, plan);
+        abortIfPreempted();
+        if (obstacle.isPresent()) {
+            throw new TakeoverAborted("writes were not stopped: " + obstacle.get());
+        }
+    }
+
+    /** Runs before the write outage, because {@code super_read_only} forbids {@code ALTER EVENT}. */
+    private void disableEvents() throws TakeoverAborted {
+        hasDisabledEvents = true;
+        PlanReport report = runner.runAndReport(plan.events().disablePlan());
+        abortIfInterrupted(report.guardRejection());
+        if (!report.failures().isEmpty()) {
+            throw new TakeoverAborted("writes were not stopped: scheduled events could not be disabled");
+        }
+    }
+
+    /** Lets the applications' open connections finish while the primary is still writable. New connections wait. */
+    private void holdProxies() throws TakeoverAborted {
+        proxies = context.services().activity().proxiesOf(plan.primary());
+        proxies.expect(plan.target());
+        List<String> failures = proxies.holdAndDrain(context);
+        if (!failures.isEmpty()) {
+            abortIfInterrupted(context.lease().rejectionReason());
+            throw new TakeoverAborted("writes were not stopped: " + String.join("; ", failures));
+        }
+    }
+
+    private void releaseProxies() {
+        proxies.release()
+                .forEach(problem -> context.record("connections may be held until the next check: " + problem));
+    }
+
+    // The write outage: no server accepts writes.
+
+    private Deadline beginWriteOutage() {
+        context.record("stopping writes: " + plan.primary() + " is set read-only for at most "
+                + policy.maxWriteOutage().toMillis() + " ms");
+        Deadline outage = tasks.deadline(policy.maxWriteOutage());
+        writeOutage = outage;
+        return outage;
+    }
+
+    /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
+    private Optional<GtidSet> setPrimaryReadOnly() throws TakeoverAborted {
+        PlanReport report = runner.run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
+        // If the step was interrupted, the statement was never sent, so there are no writes to restore.
+        abortIfInterrupted(report.guardRejection());
+        abortIfFailed(report);
+        return Optional.ofNullable(report.statuses().get(plan.primary())).flatMap(ReplicationStatus::executed);
+    }
+
+    /** Waits until the target has applied all the primary's transactions, and verifies that it has. */
+    private Cutover catchUp(Optional<GtidSet> executed, Deadline outage) throws TakeoverAborted {
+        try {
+            if (plan.isByGtid() && executed.isPresent()) {
+                abortIfFailed(runner.run(plan.catchUp(executed.get(), outage.remaining())));
+            } else {
+                BinlogCoordinates primaryBinlogEnd = binlogEnd(plan.primary())
+                        .orElseThrow(() ->
+                                new TakeoverAborted("the binlog coordinates of " + plan.primary() + " are unknown"));
+                abortIfFailed(runner.run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
+            }
+            if (executed.isPresent()) {
+                Optional<String> missingTransactions =
+                        new TargetChecks(context, plan).missingTransactions(executed.get(), QUERY_TIMEOUT);
+                if (missingTransactions.isPresent()) {
+                    throw new TakeoverAborted(missingTransactions.get());
+                }
+            }
+            if (new TargetChecks(context, plan).hasPrimaryBecomeWritable(outage)) {
+                throw new TakeoverAborted(
+                        plan.primary() + " became writable again while " + plan.target() + " caught up");
+            }
+            return new Cutover(executed, plan.isByGtid() ? Optional.empty() : binlogEnd(plan.target()));
+        } catch (ServerException | TimeoutException | RuntimeException e) {
+            // Even an internal error must not leave the cluster without a writable server.
+            throw new TakeoverAborted(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        }
+    }
+
+    private Optional<BinlogCoordinates> binlogEnd(InstanceKey server) throws ServerException, TimeoutException {
+        return TimedQuery.run(context, server, QUERY_TIMEOUT, ServerGateway::readBinlogEnd);
+    }
+
+    private void makeTargetWritable(Deadline outage) throws TakeoverAborted {
+        if (outage.isExpired()) {
+            throw new TakeoverAborted(
+                    plan.target() + " applied all transactions, but exceeded the write outage limit of "
+                            + outage.limit().toMillis() + " ms");
+        }
+        StepGuard deadlineGuard = () ->
+                outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
+        PlanReport report =
+                context.run(plan.makeTargetWritable(), context.lease().and(deadlineGuard));
+        runner.progress().addParticipantsIncludingFinalSteps(report);
+        Optional<ServerStepsReport> failedSteps =
+                report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
+        if (failedSteps.isPresent()) {
+            ReplicationStatus target = new TargetChecks(context, plan)
+                    .readTarget()
+                    .orElseThrow(() -> new TakeoverAborted(
+                            TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE,
+                            failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
+                                    + " is writable, so " + plan.primary()
+                                    + " stays read-only"));
+            if (!target.isReadOnly()) {
+                restoreSemiSyncAfterRestart(target);
+                return;
+            }
+        }
+        abortIfFailed(report);
+    }
+
+    /** The target may be writable only because it has restarted, which has discarded the settings of the earlier steps. */
+    private void restoreSemiSyncAfterRestart(ReplicationStatus target) {
+        List<Step> steps = plan.makeTargetWritable().steps().stream()
+                .filter(step -> !(step instanceof Step.SetReadOnly))
+                .toList();
+        if (!target.isSemiSyncSource()
+                && steps.contains(new Step.SetSemiSync(plan.target(), Step.SetSemiSync.Side.SOURCE, true))) {
+            runner.recordError(
+                    plan.target()
+                            + " restarted writable, and may have acknowledged commits without semi-sync. Put read_only = ON in its option file");
+            runner.runAndReport(Plan.of(Stage.of(
+                    "Set up semi-sync on " + plan.target() + " again",
+                    new ServerSteps(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, steps))));
+        }
+    }
+
+    /**
+     * A node that is paused after its last check of the lease makes the target writable too late: the next leader may
+     * have rolled the takeover back. Setting the target read-only again is a fence, and needs no lease.
+     */
+    private void revokeIfRolledBackMeanwhile() throws TakeoverAborted {
+        if (context.lease().rejectionReason().isPresent()
+                && new TargetChecks(context, plan).isReplicaOfWritablePrimary()) {
+            Step fence =
+                    new Step.SetReadOnly(plan.target(), /* readOnly= */ true, /* superReadOnly= */ true, QUERY_TIMEOUT);
+            context.run(
+                    Plan.of(Stage.of(
+                            "Set " + plan.target() + " read-only again",
+                            ServerSteps.of(plan.target(), ServerSteps.FailurePolicy.REPORT_ONLY, fence))),
+                    StepGuard.ALLOW_ALL);
+            throw new TakeoverAborted(
+                    TakeoverAborted.Kind.INTERRUPTED,
+                    plan.primary() + " became writable while this node was not the leader");
+        }
+    }
+
+    private static boolean mayHaveChangedReadOnly(ServerStepsReport steps) {
+        return steps.failure()
+                .filter(failure -> failure.step() instanceof Step.SetReadOnly
+                        && failure.outcome().isEffectUnknown())
+                .isPresent();
+    }
+
+    // After the point of no return: the target is the primary.
+
+    private ProcedureResult finish(Cutover cutover) {
+        Progress progress = runner.progress();
+        CompletionStage<List<String>> proxyFailures = proxies.switchTo(plan.target(), context);
+        context.propose(new PromotionChanges(context.request(), context.policy())
+                .forTakeover(plan.target(), context.services()));
+        CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
+        applyLateTransactions(cutover);
+        detachTarget();
+        for (PlanReport report : tasks.inParallel(
+                List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
+            runner.add(report);
+            runner.retryFailedMoves(report, plan.pausedReplicas());
+            if (plan.request().startsOldPrimary()) {
+                progress.addIfNotAttached(plan.primary(), report);
+            }
+        }
+        runner.runAndReport(plan.events().enablePlan());
+        tasks.await(proxyFailures).forEach(progress::addError);
+        return new ProcedureResult(
+                progress.takeoverResult(
+                        plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
+                runner.interruption());
+    }
+
+    /** Tries twice, because a target that keeps its source forms a ring with the old primary, and commits may wait for an old primary without an account. */
+    private void detachTarget() {
+        PlanReport report = context.run(plan.detachTarget());
+        if (hasFailedOn(plan.target(), report)) {
+            report = context.run(plan.detachTarget());
+        }
+        runner.add(report);
+        if (hasFailedOn(plan.target(), report)) {
+            context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
+        }
+        if (hasFailedOn(plan.primary(), report)) {
+            runner.runAndReport(plan.copyReplicationAccount());
+        }
+    }
+
+    private static boolean hasFailedOn(InstanceKey server, PlanReport report) {
+        return report.failures().stream().anyMatch(steps -> steps.key().equals(server));
+    }
+
+    /**
+     * Lets the target apply any transactions that the old primary committed after its position was read. This works
+     * because the target still replicates from the old primary.
+     */
+    private void applyLateTransactions(Cutover cutover) {
+        Optional<GtidSet> currentGtids;
+        try {
+            currentGtids = TimedQuery.run(context, plan.primary(), LATE_TRANSACTIONS_TIMEOUT, ServerGateway::readStatus)
+                    .executed();
+        } catch (ServerException | TimeoutException e) {
+            // An old primary that fails now must not keep the takeover from finishing.
+            return;
+        }
+        if (plan.isByGtid()
+                && currentGtids.isPresent()
+                && cutover.executed()
+                        .filter(cutoverGtids -> cutoverGtids.contains(currentGtids.get()))
+                        .isEmpty()) {
+            runner.runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT));
+        }
+    }
+
+    // Reasons to abort.
+
+    private void abortIfPreempted() throws TakeoverAborted {
+        Optional<String> reason = context.preemption();
+        if (reason.isPresent()) {
+            throw new TakeoverAborted("cancelled before writes were stopped: " + reason.get());
+        }
+    }
+
+    private static void abortIfInterrupted(Optional<String> reason) throws TakeoverAborted {
+        if (reason.isPresent()) {
+            throw new TakeoverAborted(TakeoverAborted.Kind.INTERRUPTED, reason.get());
+        }
+    }
+
+    /**
+     * Aborts if a step failed during the write outage. A lost lease counts as an ordinary failure here, because writes
+     * must be restored even without the lease.
+     */
+    private void abortIfFailed(PlanReport report) throws TakeoverAborted {
+        Optional<ServerStepsReport> failedSteps = report.abortingFailure();
+        if (failedSteps.isPresent()) {
+            boolean isPending = report.servers().stream()
+                    .filter(steps -> steps.key().equals(plan.primary()))
+                    .flatMap(steps -> steps.failure().stream())
+                    .anyMatch(step -> step.outcome().isEffectUnknown());
+            throw new TakeoverAborted(
+                    isPending ? TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING : TakeoverAborted.Kind.FAILED,
+                    failedSteps.get().describeState());
+        }
+    }
+
+    private String targetAlias() {
+        return HookContexts.aliasOf(Optional.of(plan.pair().target()));
+    }
+}

@@ -1,0 +1,328 @@
+package io.quorate.control.act.recovery.run.takeover;
+
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.recovery.plan.takeover.InterruptedTakeover;
+import io.quorate.control.act.recovery.plan.takeover.RollForward;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.control.act.recovery.run.AcknowledgerStore;
+import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.Procedure;
+import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.PromotionChanges;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.UndoStore;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.Topology;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Ends an interrupted takeover: completes it if the target is or has been writable, and otherwise rolls it back. If
+ * the target stays unreachable and was not published as the primary, both servers are left unchanged, and the
+ * takeover is resumed again when they answer.
+ */
+public final class ResumedTakeover implements Procedure {
+
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
+    private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * How long to wait after an interruption before checking the lease again. By then a lease that lapsed briefly has
+     * been renewed, and a node that has lost its leadership knows that.
+     */
+    private static final Duration LEASE_RECHECK_DELAY = Duration.ofSeconds(3);
+
+    private final RecoveryContext context;
+    private final RecoveryRecord interruptedRecord;
+    private final TakeoverPolicy policy;
+    private final TakeoverPreflight preflight;
+    private final Function<InstanceKey, Optional<Observation>> lastObservation;
+    private final TakeoverStepRunner runner;
+
+    ResumedTakeover(
+            RecoveryContext context,
+            RecoveryRecord interruptedRecord,
+            TakeoverPolicy policy,
+            TakeoverPreflight preflight,
+            Function<InstanceKey, Optional<Observation>> lastObservation) {
+        this.lastObservation = lastObservation;
+        this.context = context;
+        this.interruptedRecord = interruptedRecord;
+        this.policy = policy;
+        this.preflight = preflight;
+        this.runner = new TakeoverStepRunner(context);
+    }
+
+    /**
+     * Creates the procedure for a recovery request that resumes an interrupted takeover.
+     *
+     * @param policy the current settings for all clusters; the recovery rules are taken from the cluster's own policy
+     * @param lastObservation finds a server in any cluster
+     */
+    public static Function<RecoveryContext, Procedure> factory(
+            Supplier<TakeoverPolicy> policy, Function<InstanceKey, Optional<Observation>> lastObservation) {
+        return context -> {
+            TakeoverPolicy clusterPolicy = policy.get().withRecoveryPolicy(context.policy());
+            return new ResumedTakeover(
+                    context,
+                    context.request().predecessor().orElseThrow(),
+                    clusterPolicy,
+                    new TakeoverPreflight(context.services(), clusterPolicy, context.connections()),
+                    lastObservation);
+        };
+    }
+
+    /** There are no pre-takeover hooks, because a hook must not veto a takeover that is half done. */
+    @Override
+    public List<HookPoint> preHooks() {
+        return List.of();
+    }
+
+    @Override
+    public ProcedureResult run() {
+        Optional<String> obstacle = interruptedRecord.isRunning() ? Optional.empty() : obstacleAfterEnd();
+        if (obstacle.isPresent()) {
+            return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
+        }
+        return resumeIfStillLeader(
+                context,
+                attempt(),
+                ownRecord -> new ResumedTakeover(context, interruptedRecord, policy, preflight, lastObservation));
+    }
+
+    @Override
+    public RecoveryRecord.Result failed(String reason) {
+        return runner.fail(reason);
+    }
+
+    /**
+     * Finishes an interrupted takeover under the same UID if this node turns out to be still the leader in the same
+     * epoch. Otherwise returns the outcome unchanged, and the Raft log shows the takeover as running until the next
+     * leader resumes it.
+     *
+     * @param resumptionFactory takes the takeover's current record and creates the procedure for the remaining steps
+     */
+    static ProcedureResult resumeIfStillLeader(
+            RecoveryContext context,
+            ProcedureResult firstOutcome,
+            Function<RecoveryRecord, ResumedTakeover> resumptionFactory) {
+        ProcedureResult outcome = firstOutcome;
+        while (outcome.interruption().isPresent()) {
+            context.tasks().await(context.allCommitted());
+            context.tasks().sleep(LEASE_RECHECK_DELAY);
+            Optional<RecoveryRecord> ownRecord = context.services()
+                    .log()
+                    .state()
+                    .recoveries()
+                    .recovery(context.request().uid())
+                    .filter(RecoveryRecord::isRunning);
+            if (!mayContinue(context) || ownRecord.isEmpty()) {
+                break;
+            }
+            context.record("this node is the leader again; resuming the remaining steps");
+            outcome = resumptionFactory.apply(ownRecord.get()).attempt();
+        }
+        return outcome;
+    }
+
+    /** Whether this node holds its lease and is not shutting down. */
+    static boolean mayContinue(RecoveryContext context) {
+        return context.lease().rejectionReason().isEmpty() && !context.mustStop();
+    }
+
+    /**
+     * Commits the takeover's intent (its target and the replicas that it moves) to the Raft log. Returns the reason if
+     * that fails.
+     *
+     * @param intentDescription describes the intent, for use in the error message
+     */
+    static Optional<String> storeIntent(RecoveryContext context, RecoveryIntent intent, String intentDescription) {
+        RecordIntent change =
+                new RecordIntent(context.request().uid(), context.lease().epoch(), intent);
+        return context.tasks()
+                .await(context.services()
+                        .log()
+                        .propose(change)
+                        .handle((outcome, error) -> error == null
+                                ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
+                                : Optional.of("failed to store " + intentDescription + ": " + error.getMessage())));
+    }
+
+    /** No claim has protected the servers since the takeover ended, so anything may have happened to them. */
+    private Optional<String> obstacleAfterEnd() {
+        Topology servers = preflight.probe(InterruptedTakeover.serversToProbe(
+                interruptedRecord, context.request().topology(), lastObservation));
+        PlanContext planContext =
+                new PlanContext(servers, policy.operations(), context.tasks().instant());
+        return new UndoStore(context)
+                .readOnlyUndo()
+                .map(undo -> undo.checkResumption(target(), planContext).map(Refusal::reason))
+                .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
+    }
+
+    private InstanceKey target() {
+        return interruptedRecord.intent().flatMap(RecoveryIntent::successor).orElseThrow();
+    }
+
+    private ProcedureResult attempt() {
+        try {
+            return resume();
+        } catch (RuntimeException e) {
+            // A shutdown makes waits and forks throw. The next leader must then resume the half-done takeover.
+            String reason = "internal error: " + e;
+            return new ProcedureResult(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
+        }
+    }
+
+    private ProcedureResult resume() {
+        Optional<RecoveryIntent> intent = interruptedRecord.intent();
+        if (intent.isEmpty()) {
+            return new ProcedureResult(
+                    failed("the takeover was interrupted before it changed anything"), Optional.empty());
+        }
+        // The next leader needs the intent if this node is interrupted too.
+        Optional<String> storeError = storeIntent(context, intent.get(), "the takeover's progress");
+        if (storeError.isPresent()) {
+            return new ProcedureResult(failed("interrupted: " + storeError.get()), storeError);
+        }
+        InterruptedTakeover takeover = probeUntilTargetAnswers();
+        return switch (takeover.state()) {
+            case TARGET_WRITABLE -> rollForward(takeover);
+            case TARGET_READ_ONLY ->
+                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
+                        ? rollForward(takeover)
+                        : rollBack(takeover);
+            case TARGET_UNREACHABLE ->
+                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
+                                && takeover.rollForward().isPossibleWithoutTarget()
+                        ? rollForward(takeover)
+                        : leaveUnchanged(takeover);
+        };
+    }
+
+    /**
+     * Whether the takeover changed the cluster's name to the target's key. If the cluster already had that name before
+     * the takeover, as a cluster of co-primaries can, the name proves nothing.
+     */
+    private boolean isRecordedAsPrimary(InstanceKey target) {
+        String name = target.toString();
+        return !name.equals(interruptedRecord.failure().clusterName())
+                && context.services().log().state().clusters().findByName(name).isPresent();
+    }
+
+    private InterruptedTakeover probeUntilTargetAnswers() {
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
+        Topology servers = InterruptedTakeover.serversToProbe(
+                interruptedRecord, context.request().topology(), lastObservation);
+
+        while (true) {
+            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target());
+            InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, probed, policy);
+            if (takeover.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isExpired()) {
+                return takeover;
+            }
+            context.tasks().sleep(PROBE_INTERVAL);
+        }
+    }
+
+    private ProcedureResult rollForward(InterruptedTakeover takeover) {
+        try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
+            return finish(takeover);
+        }
+    }
+
+    private ProcedureResult finish(InterruptedTakeover takeover) {
+        InstanceKey target = takeover.target();
+        Progress progress = runner.progress();
+        if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
+            context.record(target + " is already writable; resuming the remaining steps");
+        } else {
+            String message = target + " was promoted and stays the primary, but is "
+                    + (takeover.state() == InterruptedTakeover.State.TARGET_READ_ONLY
+                            ? "read-only now: run set-writeable on it"
+                            : "unreachable now");
+            runner.recordError(message);
+        }
+        CompletionStage<List<String>> proxyFailures =
+                context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
+        PromotionChanges changes = new PromotionChanges(context.request(), context.policy());
+        context.propose(changes.forTakeover(target, context.services()));
+        RollForward rollForward = takeover.rollForward();
+        if (rollForward.leavesPrimaryDetached()) {
+            progress.addError(
+                    takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
+                            + target + " is unknown; attach it manually");
+        }
+        PlanReport report = runner.runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
+        progress.addIfNotAttached(takeover.primary(), report);
+        runner.retryFailedMoves(report, takeover.pausedReplicas());
+        runner.retryMoves(rollForward.unreachableReplicas());
+        if (takeover.state() == InterruptedTakeover.State.TARGET_UNREACHABLE
+                || report.failures().stream().anyMatch(steps -> steps.key().equals(target))) {
+            context.propose(changes.forAttachedTarget(target));
+        }
+        context.tasks().await(proxyFailures).forEach(progress::addError);
+        String alias = HookContexts.aliasOf(context.request().topology().member(target));
+        return new ProcedureResult(
+                progress.takeoverResult(target, alias, rollForward.recoveryMethodName(), BinlogCoordinates.NONE),
+                report.guardRejection());
+    }
+
+    private ProcedureResult rollBack(InterruptedTakeover takeover) {
+        context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
+        WriteRestore.Result restore =
+                WriteRestore.retry(context, context.firstAttemptAt(), takeover.restoreWrites(), context.guard());
+        PlanReport report = runner.runAndReport(takeover.rollBack()).then(restartPausedReplicas(takeover));
+        String state;
+        if (restore.hasRestarted()) {
+            state = WriteRestore.describeRestart(takeover.primary());
+        } else if (restore.failure().isPresent() || !report.failures().isEmpty()) {
+            state = "the rollback is incomplete";
+        } else {
+            state = takeover.wasPrimaryReadOnly()
+                    ? WriteRestore.describeReadOnly(takeover.primary())
+                    : takeover.primary() + " is writable again";
+        }
+        if (restore.failure().isEmpty()) {
+            new UndoStore(context).removeFromPrimary();
+        } else {
+            context.record(restore.failure().get());
+            state += ". " + defer();
+        }
+        return new ProcedureResult(
+                failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
+                restore.interruption().or(report::guardRejection));
+    }
+
+    private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {
+        PlanReport report = restartPausedReplicas(takeover);
+        return new ProcedureResult(
+                failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
+                        + " is left unchanged. " + defer()),
+                report.guardRejection());
+    }
+
+    private String defer() {
+        return new UndoStore(context).deferTakeover(interruptedRecord.startedAt());
+    }
+
+    private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
+        takeover.stoppedReplicaErrors().forEach(runner.progress()::addError);
+        return runner.runAndReport(takeover.restartPausedReplicas());
+    }
+}

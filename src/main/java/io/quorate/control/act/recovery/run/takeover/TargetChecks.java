@@ -1,0 +1,155 @@
+package io.quorate.control.act.recovery.run.takeover;
+
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.control.act.operations.plan.MissingTransactions;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.TimedQuery;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Queries the takeover's target (the future primary) during the write outage. These checks are needed because a
+ * step can report success without having had its full effect.
+ */
+final class TargetChecks {
+
+    /**
+     * How long to watch the read-only primary for further writes; long enough to notice a client that writes a hundred
+     * times a second.
+     */
+    private static final Duration LATE_WRITE_WAIT = Duration.ofMillis(25);
+
+    /** Short, because the cluster might have no writable server meanwhile. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration MIN_RESTART_DURATION = Duration.ofMillis(100);
+    private static final Duration PRIMARY_QUERY_TIMEOUT = Duration.ofMillis(500);
+
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
+    private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final RecoveryContext context;
+    private final TakeoverPlan plan;
+
+    TargetChecks(RecoveryContext context, TakeoverPlan plan) {
+        this.context = context;
+        this.plan = plan;
+    }
+
+    /**
+     * Describes the primary's transactions that the target lacks; empty if there are none. The catch-up step can end
+     * too early, so only reading the executed GTIDs again proves that the target has all transactions.
+     *
+     * @param executed the primary's GTIDs when it became read-only
+     * @param limit the time limit for all queries together
+     */
+    Optional<String> missingTransactions(GtidSet executed, Duration limit) throws ServerException, TimeoutException {
+        Deadline deadline = context.tasks().deadline(limit);
+        Optional<String> missing = missingOnTarget(executed, deadline);
+        return missing.isPresent() ? missing : lateWrites(executed, deadline);
+    }
+
+    /**
+     * Describes the given transactions that the target has not executed. A target that replicates by binlog
+     * coordinates may have been provisioned without GTIDs, so a missing GTID alone proves nothing. For such a target,
+     * only transactions that MariaDB has skipped are reported.
+     */
+    private Optional<String> missingOnTarget(GtidSet executed, Deadline deadline)
+            throws ServerException, TimeoutException {
+        Optional<GtidSet> applied = readExecuted(plan.target(), deadline);
+        if (applied.isEmpty()) {
+            return Optional.of("the executed GTIDs of " + plan.target() + " are unknown")
+                    .filter(message -> plan.isByGtid());
+        }
+        GtidSet missing =
+                MissingTransactions.of(applied.get(), executed, plan.pair().targetChannel());
+        return Optional.of(
+                        plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing))
+                .filter(set -> !set.isEmpty())
+                .map(set -> plan.target() + " lacks transactions of " + plan.primary() + ": " + set.toLine()
+                        + "; restore it from a new backup, or choose another target");
+    }
+
+    /**
+     * Describes writes that the primary accepted after it became read-only. On MariaDB, privileged accounts can write
+     * despite {@code read_only}, and the takeover must not lose their transactions.
+     */
+    private Optional<String> lateWrites(GtidSet executed, Deadline deadline) throws ServerException, TimeoutException {
+        if (plan.blocksAllWriters()) {
+            return Optional.empty();
+        }
+        context.tasks().sleep(LATE_WRITE_WAIT);
+        return readExecuted(plan.primary(), deadline)
+                .filter(currentGtids -> !executed.contains(currentGtids))
+                .map(currentGtids ->
+                        plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
+                                + " has since written "
+                                + currentGtids.subtract(executed).toLine());
+    }
+
+    private Optional<GtidSet> readExecuted(InstanceKey server, Deadline deadline)
+            throws ServerException, TimeoutException {
+        return TimedQuery.run(context, server, deadline.remaining(), ServerGateway::readStatus)
+                .executed();
+    }
+
+    /**
+     * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends
+     * no query if the write outage has been too short for a restart. A primary that is unreachable has last been seen
+     * read-only, and finishing the takeover is the fastest way to replace it.
+     *
+     * @throws ServerException if the primary is running, but refuses the query
+     */
+    boolean hasPrimaryBecomeWritable(Deadline outage) throws ServerException {
+        if (outage.elapsed().compareTo(MIN_RESTART_DURATION) < 0) {
+            return false;
+        }
+        // After a restart, the first query may only find the connection broken.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                return !TimedQuery.run(context, plan.primary(), PRIMARY_QUERY_TIMEOUT, ServerGateway::readStatus)
+                        .isReadOnly();
+            } catch (TimeoutException e) {
+                return false;
+            } catch (ServerException e) {
+                if (attempt > 0 && !e.failure().isUnreachable()) {
+                    throw e;
+                }
+                context.record(plan.primary() + " did not confirm that it is read-only: " + e.getMessage());
+            }
+        }
+        return false;
+    }
+
+    /** Whether the primary accepts writes and the target still replicates from it. False if either does not answer. */
+    boolean isReplicaOfWritablePrimary() {
+        try (ServerGateway primary = context.gateways().withTimeout(plan.primary(), PROBE_TIMEOUT);
+                ServerGateway target = context.gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
+            return !primary.readStatus().isReadOnly()
+                    && target.readStatus().channels().stream()
+                            .anyMatch(channel -> channel.source().equals(plan.primary()));
+        } catch (ServerException e) {
+            return false;
+        }
+    }
+
+    /** Retries on new connections; empty if the target stays unreachable. */
+    Optional<ReplicationStatus> readTarget() {
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
+        while (!deadline.isExpired()) {
+            try (ServerGateway target = context.services().gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
+                return Optional.of(target.readStatus());
+            } catch (ServerException e) {
+                context.tasks().sleep(PROBE_INTERVAL);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,537 @@
+package io.quorate.control.diagnose.analysis;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitStall;
+import io.quorate.model.GroupMembership;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LockWait;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReplicationGaps;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.SemiSync;
+import io.quorate.model.ServerImpairments;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
+import io.quorate.model.WriteCheckResult;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncVerdict;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that the diagnosis rules know about one server: its probe results, its role, counts of its direct
+ * replicas, and each replica's report. The values are computed once.
+ *
+ * <p>The counts and flags match orchestrator's, so that its clients see the same values. Whether a recovery may start
+ * depends on {@link #replicaReports()}.
+ */
+public final class Facts {
+
+    private static final int MIN_FAILED_WRITE_PROBES = 2;
+    private static final Duration MIN_FULL_TABLES = Duration.ofMillis(2500);
+    /** A large commit or the lock of a backup delays the other commits for some seconds. */
+    private static final Duration MIN_COMMIT_STALL = LockWait.LONG_WAIT;
+
+    private final Member member;
+    private final List<Member> replicaMembers;
+    private final AnalysisSettings settings;
+    private final AnalysisMemory memory;
+    private final Instant now;
+    private final boolean isHung;
+    private final Optional<ReplicationGap> replicationGap;
+    private final ReplicaCounts replicaCounts;
+    private final boolean isPrimary;
+    private final boolean areCommitsLocked;
+    private final Optional<SourceFailure> failureTiming;
+    private final List<ReplicaReport> replicaReports;
+
+    private Facts(Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
+        this.member = member;
+        this.replicaMembers = topology.replicasOf(member.key());
+        this.settings = settings;
+        this.memory = memory;
+        this.now = now;
+        this.isHung = isHung(member.observation());
+        this.replicationGap =
+                hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
+        this.replicaCounts =
+                ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
+        this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
+        this.areCommitsLocked = memory.blockedCommits().isBlockedLongerThan(member, settings.semiSyncLockThreshold());
+        this.failureTiming = failingSince()
+                .map(since -> new SourceFailure(
+                        member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));
+        this.replicaReports = isHealthy() ? List.of() : collectReplicaReports();
+    }
+
+    public static Facts of(
+            Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
+        return new Facts(member, topology, settings, memory, now);
+    }
+
+    private Optional<StallPolicy> stallPolicy(Topology topology) {
+        boolean takesWrites = serverRole() == ServerRole.PRIMARY || serverRole() == ServerRole.CO_PRIMARY;
+        return takesWrites && StallPolicy.hasTimedOut(member.observation())
+                ? Optional.of(StallPolicy.of(topology, key(), settings, this::isReplicaReachable))
+                : Optional.empty();
+    }
+
+    /** The timing of the server's current failure; empty while the server is reachable. */
+    Optional<SourceFailure> failureTiming() {
+        return failureTiming;
+    }
+
+    private boolean isHealthy() {
+        return isReachable() && replicaCounts.replicating() == replicaCounts.count();
+    }
+
+    private List<ReplicaReport> collectReplicaReports() {
+        return replicaMembers.stream()
+                .filter(this::isDirectReplica)
+                .map(replica -> ReplicaReport.of(replica, isReplicaReachable(replica), failureTiming, settings, memory))
+                .toList();
+    }
+
+    private boolean isDirectReplica(Member replica) {
+        return channelOf(replica).filter(c -> c.source().equals(member.key())).isPresent();
+    }
+
+    private static Optional<ReplicationChannel> channelOf(Member member) {
+        return member.channel();
+    }
+
+    // ---- probes
+
+    /**
+     * Whether the running probe is overdue, and the last successful probe is older than one poll interval plus the time
+     * allowed for a probe.
+     */
+    private boolean isHung(Observation observation) {
+        return isProbeOverdue(observation)
+                && observation
+                        .lastSeen()
+                        .map(at -> at.plus(settings.pollPeriod())
+                                .plus(settings.maxProbeDuration())
+                                .isBefore(now))
+                        .orElse(false);
+    }
+
+    private boolean isProbeOverdue(Observation observation) {
+        return observation.isProbeRunning()
+                && observation
+                        .lastAttempted()
+                        .orElseThrow()
+                        .plus(settings.maxProbeDuration())
+                        .isBefore(now);
+    }
+
+    /**
+     * A replica is reachable if its latest probe succeeded. While its source is failing, an overdue probe also makes
+     * the replica unreachable, because a recovery cannot wait for that probe.
+     */
+    private boolean isReplicaReachable(Member replica) {
+        return replica.isLastCheckValid() && (isReachable() || !isProbeOverdue(replica.observation()));
+    }
+
+    /** Whether the latest probe or ping succeeded, and no probe is hung. */
+    public boolean isReachable() {
+        return member.isLastCheckValid() && !isHung;
+    }
+
+    /** Whether the latest probe read at least the server's variables; true after a successful probe. */
+    public boolean isPartialSuccess() {
+        return member.observation().partialSuccess();
+    }
+
+    /** Whether any probe has ever succeeded, in this process or an earlier one. */
+    public boolean wasEverSeen() {
+        return member.instance().isPresent();
+    }
+
+    /** Whether a probe has succeeded since this process started. */
+    public boolean wasSeenByThisProcess() {
+        return member.observation()
+                .lastSeen()
+                .filter(at -> !at.isBefore(memory.startedAt()))
+                .isPresent();
+    }
+
+    /** The start of the first of the consecutive failed attempts; empty while the server is reachable. */
+    public Optional<Instant> failingSince() {
+        return isHung
+                ? member.observation().lastAttempted()
+                : member.observation().failingSince();
+    }
+
+    /** How long the server has been unreachable; zero while the server is reachable. */
+    public Duration failureDuration() {
+        return failingSince().map(since -> Duration.between(since, now)).orElse(Duration.ZERO);
+    }
+
+    /** The number of consecutive failed attempts. */
+    public int failedAttempts() {
+        return member.observation().failedAttempts();
+    }
+
+    public Optional<ProbeFailure> failure() {
+        return member.observation().failure();
+    }
+
+    // ---- role
+
+    private boolean hasNoSource() {
+        return channelOf(member).map(c -> c.source().isDetached()).orElse(true);
+    }
+
+    private String groupName() {
+        return member.instance()
+                .flatMap(Instance::group)
+                .map(GroupMembership::groupName)
+                .orElse("");
+    }
+
+    private boolean isGroupPrimary() {
+        return member.instance()
+                .flatMap(Instance::group)
+                .map(GroupMembership::isPrimary)
+                .orElse(false);
+    }
+
+    /** Whether the server has no source, or only a detached one, and is not a Group Replication secondary. */
+    public boolean isPrimary() {
+        return isPrimary;
+    }
+
+    public boolean isGroupMember() {
+        return !groupName().isEmpty()
+                && !member.instance()
+                        .flatMap(Instance::group)
+                        .map(g -> g.state().equals("OFFLINE"))
+                        .orElse(true);
+    }
+
+    /** Whether the server and one of its replicas replicate from each other. */
+    public boolean isCoPrimary() {
+        return member.isCoPrimary() || replicaCounts.hasCoPrimary();
+    }
+
+    /**
+     * The server's role in the topology. A co-primary always has the role {@code CO_PRIMARY}, although it can get the
+     * diagnosis codes of an intermediate source, as it does in orchestrator.
+     */
+    public ServerRole serverRole() {
+        if (isCoPrimary()) {
+            return ServerRole.CO_PRIMARY;
+        }
+        if (isGroupMember()) {
+            return ServerRole.GROUP_MEMBER;
+        }
+        return isPrimary ? ServerRole.PRIMARY : ServerRole.INTERMEDIATE_SOURCE;
+    }
+
+    public boolean isBinlogServer() {
+        return member.instance().map(Instance::isBinlogServer).orElse(false);
+    }
+
+    /** Whether the server reports an error in connecting to its own source. */
+    public boolean isFailingToConnect() {
+        return channelOf(member).map(IoState::isFailingToConnect).orElse(false);
+    }
+
+    public boolean isReadOnly() {
+        return member.instance().map(Instance::isReadOnly).orElse(false);
+    }
+
+    /**
+     * Whether the server replicates from a source and also accepts client writes. False for co-primaries and Group
+     * Replication members, for which that is normal.
+     */
+    public boolean isWritableReplica() {
+        return isReachable()
+                && !hasNoSource()
+                && !isReadOnly()
+                && !isCoPrimary()
+                && !isGroupMember()
+                && !isBinlogServer();
+    }
+
+    /** The cluster's other writable primaries and co-primaries. */
+    public List<InstanceKey> otherWritablePrimaries() {
+        return memory.sourceHistory().writablePrimaries().otherThan(key());
+    }
+
+    boolean isOneOfSeveralWritablePrimaries() {
+        return isReachable() && memory.sourceHistory().writablePrimaries().isOneOfSeveralWritablePrimaries(key());
+    }
+
+    /**
+     * Whether the server at the primary's address was reinitialized, restored or replaced, and now lacks transactions
+     * that its replicas received from that address earlier.
+     */
+    boolean hasChangedIdentity() {
+        return isReachable()
+                && memory.sourceHistory().identities().changedPrimaries().contains(key());
+    }
+
+    /** Transactions that the server lacks and will not get by replicating. */
+    Optional<ReplicationGap> replicationGap() {
+        return isReachable() && !isPrimary ? replicationGap : Optional.empty();
+    }
+
+    /**
+     * Whether this replica holds transactions that the primary lost, and the cluster has since used the same GTIDs for
+     * other transactions. True only until the divergence is stored as a tag on the replica. From then on,
+     * {@link #replicationGap()} reports the divergence from that tag.
+     */
+    public boolean hasDiverged() {
+        return memory.sourceHistory().lostTransactionTracker().hasDiverged(key());
+    }
+
+    /**
+     * The GTIDs that this primary lost and then assigned again to new transactions. Present only while no replica has
+     * received those new transactions.
+     */
+    public Optional<GtidSet> reusedGtids() {
+        return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
+    }
+
+    public int depth() {
+        return member.depth();
+    }
+
+    public SemiSync semiSync() {
+        return member.instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+    }
+
+    /** Whether commits wait for more acknowledgements than the connected replicas can give. */
+    public boolean isShortOfSemiSyncReplicas() {
+        return semiSync().hasTooFewReplicas();
+    }
+
+    /** Whether two consecutive probes showed waiting commits, and no completed one. */
+    public boolean areCommitsBlocked() {
+        return memory.blockedCommits().isBlockedLongerThan(member, Duration.ZERO);
+    }
+
+    /** Whether commits have waited, and none has completed, for longer than the configured threshold. */
+    public boolean areCommitsLocked() {
+        return areCommitsLocked;
+    }
+
+    /**
+     * The server's consecutive failed write probes; empty if the latest write probe succeeded, or write probes are off.
+     */
+    Optional<WriteFailures> writeFailures() {
+        return memory.writeFailures(key()).filter(failures -> failures.latest().isFailure());
+    }
+
+    /** The error that keeps the write probe from testing this server. */
+    public Optional<String> writeProbeObstacle() {
+        return memory.writeFailures(key())
+                .map(WriteFailures::latest)
+                .filter(check -> check.result() == WriteCheckResult.Result.UNAVAILABLE)
+                .map(WriteCheckResult::message);
+    }
+
+    /** Whether writes have stalled, or write probes keep failing. */
+    public boolean isUnableToWrite() {
+        // A write probe that only waits says nothing about a server on which others commit.
+        return commitStall().isPresent()
+                || writeFailures()
+                        .filter(failures -> failures.attempts() >= MIN_FAILED_WRITE_PROBES
+                                && Duration.between(failures.since(), now).compareTo(MIN_COMMIT_STALL) >= 0
+                                && !failures.standstillDuration(member).isZero())
+                        .isPresent();
+    }
+
+    /** Why writes do not commit, once it is clear that this is more than a short wait or the clients' own errors. */
+    public Optional<CommitStall> commitStall() {
+        return writeFailures()
+                .filter(failures -> failures.proofs() >= MIN_FAILED_WRITE_PROBES)
+                .map(failures -> failures.latest().result() == WriteCheckResult.Result.BINARY_LOG_FULL
+                        ? CommitStall.DISK_FULL
+                        : CommitStall.TABLES_FULL)
+                .or(() ->
+                        member.instance().flatMap(BlockedCommitTracker::stallOf).filter(this::isOutage))
+                .or(() -> tableLockWait().filter(LockWait::isLong).map(wait -> CommitStall.LOCK));
+    }
+
+    private boolean isOutage(CommitStall stall) {
+        return switch (stall) {
+            case DISK_FULL -> true;
+            case TABLES_FULL -> commitWaitDuration().compareTo(MIN_FULL_TABLES) >= 0;
+            case BINARY_LOG, STORAGE, LOCK -> commitWaitDuration().compareTo(MIN_COMMIT_STALL) >= 0;
+            case INSERTS_FAIL -> false;
+        };
+    }
+
+    /** Writers that wait for a lock on a table or on the whole server. */
+    Optional<LockWait> tableLockWait() {
+        return impairments().lockWait().filter(wait -> !wait.isRowLock() && !isReadOnly());
+    }
+
+    /** For how long probes have shown waiting commits, and no completed one. */
+    public Duration commitWaitDuration() {
+        return memory.blockedCommits().waitDuration(member);
+    }
+
+    /**
+     * Whether the server has reached its connection limit. That is the case if the server refused this node's probe
+     * with "too many connections", admitted the probe only as an administrator, or reports that it has refused clients.
+     */
+    public boolean isOutOfConnections() {
+        return isReachable()
+                ? impairments().refusesClients()
+                : failure()
+                        .map(ProbeFailure::kind)
+                        .filter(kind -> kind == ProbeFailure.Kind.TOO_MANY_CONNECTIONS)
+                        .isPresent();
+    }
+
+    /** How long the server has refused clients because of too many connections. */
+    public Duration clientRefusalDuration() {
+        return memory.clientRefusalDuration(member);
+    }
+
+    private ServerImpairments impairments() {
+        return member.instance().map(Instance::impairments).orElse(ServerImpairments.NONE);
+    }
+
+    /** Whether the policy treats it as a failure if this primary is read-only. */
+    boolean isMeantToBeWritable() {
+        return settings().recoversReadOnlyPrimary()
+                || (settings().confirmation().durability().reopensPrimary()
+                        && member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG));
+    }
+
+    /** Describes each setting (semi-sync, event scheduler) that this primary lost when it restarted. */
+    List<String> missingPrimarySettings() {
+        return PrimaryRole.pendingRestore(member)
+                .flatMap(role -> member.instance().map(role::describeMissingSettings))
+                .orElse(List.of());
+    }
+
+    boolean isApplierBlockedBySemiSync() {
+        return isReachable()
+                && member.instance().filter(SemiSyncVerdict::blocksApplier).isPresent();
+    }
+
+    /** Whether a replication thread is stopped and neither thread has an error, as after {@code STOP REPLICA}. */
+    boolean isReplicationStoppedManually() {
+        return channelOf(member)
+                .filter(c -> c.ioThread() == ThreadState.STOPPED || c.sqlThread() == ThreadState.STOPPED)
+                .filter(c -> !c.ioError().isPresent() && !c.sqlError().isPresent())
+                .isPresent();
+    }
+
+    /** Evidence that the server is a replica with pending work that makes no progress. */
+    Optional<Evidence> stallEvidence() {
+        Duration duration = settings.stuckAfter();
+        return isReachable() && !duration.isZero() ? memory.stallEvidence(member, duration) : Optional.empty();
+    }
+
+    /**
+     * For a replica that is known to be stuck, whether the I/O thread rather than the SQL thread is the cause. That is
+     * the case if the replica has applied everything that it received.
+     */
+    boolean isIoThreadStuck() {
+        return member.channel()
+                .filter(channel -> channel.isReplicating() && channel.isSqlThreadUpToDate())
+                .isPresent();
+    }
+
+    /** {@code gtid_mode}; empty on MariaDB. */
+    public String gtidMode() {
+        return member.instance().map(i -> i.gtid().mode()).orElse("");
+    }
+
+    public boolean usesPseudoGtid() {
+        return member.instance().map(Instance::usesPseudoGtid).orElse(false);
+    }
+
+    /** Whether the replicas can be regrouped: by Oracle GTID, MariaDB GTID, binlog servers or Pseudo-GTID. */
+    public boolean canRegroupReplicas() {
+        return replicaCounts.allOracleGtid()
+                || replicaCounts.allMariaDbGtid()
+                || replicaCounts.allBinlogServers()
+                || usesPseudoGtid();
+    }
+
+    public BinlogCoordinates binlogCoordinates() {
+        return member.instance().map(i -> i.binaryLog().coordinates()).orElse(BinlogCoordinates.NONE);
+    }
+
+    // ---- source and replicas
+
+    public Member member() {
+        return member;
+    }
+
+    public InstanceKey key() {
+        return member.key();
+    }
+
+    /** The source that the server's channel names, even if detached; empty if there is no channel. */
+    public Optional<InstanceKey> source() {
+        return channelOf(member).map(ReplicationChannel::source);
+    }
+
+    public ReplicaCounts replicaCounts() {
+        return replicaCounts;
+    }
+
+    /** The keys of the direct replicas. */
+    public List<InstanceKey> replicaKeys() {
+        return replicaMembers.stream()
+                .filter(this::isDirectReplica)
+                .map(Member::key)
+                .toList();
+    }
+
+    /** One report per direct replica; empty if the server is reachable and all its replicas replicate. */
+    public List<ReplicaReport> replicaReports() {
+        return replicaReports;
+    }
+
+    /** The number of direct replicas that report the given evidence. */
+    public int countReplicasWith(ReplicaEvidence replicaEvidence) {
+        int matchingReplicas = 0;
+        for (ReplicaReport replicaReport : replicaReports) {
+            matchingReplicas += replicaReport.replicaEvidence() == replicaEvidence ? 1 : 0;
+        }
+        return matchingReplicas;
+    }
+
+    /**
+     * The number of reachable direct replicas. Use only while the server is failing: the count comes from the replica
+     * reports, which are not collected for a healthy server.
+     */
+    public int reachableReplicaCount() {
+        return replicaReports.size() - countReplicasWith(ReplicaEvidence.UNREACHABLE);
+    }
+
+    /** The number of replicas that confirm the server's failure. */
+    public int confirmingReplicaCount() {
+        return countReplicasWith(ReplicaEvidence.LOST_CONNECTION) + countReplicasWith(ReplicaEvidence.CANNOT_CONNECT);
+    }
+
+    AnalysisSettings settings() {
+        return settings;
+    }
+
+    AnalysisMemory memory() {
+        return memory;
+    }
+
+    Instant now() {
+        return now;
+    }
+}

@@ -1,0 +1,166 @@
+package io.quorate.control.diagnose.analysis;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.LostTransactions.ReceivedTransactions;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks the replicas that hold transactions which their primary lost in a restart ({@link LostTransactions}). The loss
+ * must be remembered: once the primary has assigned the same GTIDs to new transactions, the GTID sets no longer reveal
+ * it. Immutable.
+ *
+ * @param receivedAtDisconnect what each replica had received when it lost the connection to its source; kept until the
+ *     source is probed again
+ */
+record LostTransactionTracker(
+        Map<InstanceKey, ReceivedTransactions> receivedAtDisconnect,
+        Map<InstanceKey, AffectedReplica> affectedReplicas) {
+
+    static final LostTransactionTracker NONE = new LostTransactionTracker(Map.of(), Map.of());
+
+    /**
+     * A replica that holds transactions which its primary lost.
+     *
+     * @param reusedGtids the GTIDs of lost transactions that the primary has assigned to new transactions
+     * @param hasDiverged whether replication has resumed since the primary reused the GTIDs. The replica then no
+     *     longer shares the cluster's history. Until then the replica is a consistent copy, and a forced failover can
+     *     promote it
+     */
+    record AffectedReplica(
+            InstanceKey primary,
+            GtidSet lostGtids,
+            Instant detectedAt,
+            Optional<GtidSet> reusedGtids,
+            boolean hasDiverged) {}
+
+    LostTransactionTracker updatedWith(Topology topology) {
+        Map<InstanceKey, ReceivedTransactions> retainedSnapshots = new HashMap<>();
+        Map<InstanceKey, AffectedReplica> updatedReplicas = new HashMap<>();
+        for (Member replica : topology.members()) {
+            InstanceKey key = replica.key();
+            Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
+            if ((receivedTransactions.isEmpty() && !affectedReplicas.containsKey(key))
+                    || ReplicationGap.fromTag(replica.annotations()).isPresent()) {
+                continue;
+            }
+            Optional.ofNullable(affectedReplicas.get(key))
+                    .or(() -> receivedTransactions.flatMap(snapshot -> detectLoss(snapshot, topology)))
+                    .flatMap(affected -> refresh(affected, replica, topology))
+                    .ifPresent(affected -> updatedReplicas.put(key, affected));
+            receivedTransactions
+                    .filter(snapshot -> isStillNeeded(snapshot, replica, topology))
+                    .ifPresent(snapshot -> retainedSnapshots.put(key, snapshot));
+        }
+        return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty()
+                ? NONE
+                : new LostTransactionTracker(retainedSnapshots, updatedReplicas);
+    }
+
+    /** The primaries that lost transactions which one of their replicas still holds. */
+    Set<InstanceKey> primariesWithLostTransactions() {
+        return affectedReplicas.isEmpty()
+                ? Set.of()
+                : affectedReplicas.values().stream()
+                        .map(AffectedReplica::primary)
+                        .collect(Collectors.toSet());
+    }
+
+    boolean hasDiverged(InstanceKey replica) {
+        AffectedReplica affected = affectedReplicas.get(replica);
+        return affected != null && affected.hasDiverged();
+    }
+
+    /**
+     * The GTIDs that the primary lost and then assigned to new transactions. Present only until replication resumes,
+     * that is, while a failover to a replica could still restore the lost transactions.
+     */
+    Optional<GtidSet> gtidsReusedBy(InstanceKey primary) {
+        return affectedReplicas.values().stream()
+                .filter(affected -> affected.primary().equals(primary) && !affected.hasDiverged())
+                .flatMap(affected -> affected.reusedGtids().stream())
+                .reduce(GtidSet::union);
+    }
+
+    /**
+     * What the replica had received when it lost its source. If several probes show the same transactions, the earliest
+     * is kept, because that probe is the most likely to predate the source's restart.
+     */
+    private Optional<ReceivedTransactions> receivedTransactions(Member replica) {
+        Optional<ReceivedTransactions> snapshot = Optional.ofNullable(receivedAtDisconnect.get(replica.key()));
+        return ReceivedTransactions.of(replica.observation())
+                .map(current -> snapshot.filter(previous -> previous.source().equals(current.source())
+                                && previous.transactions().equals(current.transactions()))
+                        .orElse(current))
+                .or(() -> snapshot);
+    }
+
+    private static boolean isStillNeeded(ReceivedTransactions snapshot, Member replica, Topology topology) {
+        return topology.sourceOf(replica.key())
+                .filter(source -> source.key().equals(snapshot.source()))
+                .filter(source -> !source.isLastCheckValid()
+                        || ReceivedTransactions.of(replica.observation()).isPresent())
+                .isPresent();
+    }
+
+    private static Optional<AffectedReplica> detectLoss(ReceivedTransactions snapshot, Topology topology) {
+        Optional<Member> primary = topology.member(snapshot.source()).filter(Member::isLastCheckValid);
+        Optional<Instant> probedAt =
+                primary.flatMap(member -> member.observation().lastChecked());
+        return primary.flatMap(Member::instance)
+                .flatMap(server -> snapshot.lostBy(server, probedAt.orElseThrow()))
+                .map(lostGtids -> new AffectedReplica(
+                        snapshot.source(), lostGtids, probedAt.orElseThrow(), Optional.empty(), false));
+    }
+
+    /**
+     * Updates the entry from the latest probes. Returns empty if the entry no longer applies: the primary has been
+     * replaced, or the data of the primary or of the replica has been restored.
+     */
+    private static Optional<AffectedReplica> refresh(AffectedReplica affected, Member replica, Topology topology) {
+        Instance primary = topology.member(affected.primary())
+                .filter(member -> member.depth() == 0 || member.isCoPrimary())
+                .flatMap(Member::instance)
+                .orElse(null);
+        boolean replicaStillHoldsTheGtids = replica.instance()
+                .flatMap(LostTransactions::receivedGtids)
+                .filter(receivedGtids -> receivedGtids.contains(affected.lostGtids()))
+                .isPresent();
+        if (primary == null || !replicaStillHoldsTheGtids) {
+            return Optional.empty();
+        }
+        Optional<GtidSet> reusedGtids =
+                LostTransactions.reusedGtids(primary, affected.lostGtids()).or(affected::reusedGtids);
+        if (reusedGtids.isEmpty()
+                && primary.gtid().binlogStart().isPresent()
+                && LostTransactions.missingAtStart(primary, affected.lostGtids())
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        boolean hasDiverged =
+                affected.hasDiverged() || (reusedGtids.isPresent() && hasReplicationResumed(affected, topology));
+        return Optional.of(new AffectedReplica(
+                affected.primary(), affected.lostGtids(), affected.detectedAt(), reusedGtids, hasDiverged));
+    }
+
+    private static boolean hasReplicationResumed(AffectedReplica affected, Topology topology) {
+        return topology.replicasOf(affected.primary()).stream()
+                .filter(replica -> replica.observation()
+                        .lastSeen()
+                        .filter(affected.detectedAt()::isBefore)
+                        .isPresent())
+                .flatMap(replica -> replica.channel().stream())
+                .anyMatch(channel ->
+                        channel.ioThread().isRunning() || channel.sqlError().isPresent());
+    }
+}

@@ -1,0 +1,254 @@
+package io.quorate.control.diagnose.supervision;
+
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.FleetState;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.FormerPrimaries;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Observation;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the last known topology in the replicated state, and supplies it for servers that this process has never
+ * reached. The leader writes a server's record only when it has changed, one batch at a time. Thread-safe.
+ */
+public final class LastKnownTopology {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LastKnownTopology.class);
+    private static final int BATCH_SIZE = 50;
+
+    private final ReplicatedLog log;
+    private final BiFunction<Instance, Instant, LastKnownServer> toRecord;
+    private final Consumer<LastKnownServer> onRecordStored;
+    private final Map<InstanceKey, LastKnownServer> pendingRecords = new ConcurrentHashMap<>();
+    private final AtomicBoolean isWriting = new AtomicBoolean();
+    private volatile FleetState appliedFleet = FleetState.EMPTY;
+
+    /**
+     * @param toRecord converts a probed server to the record to store
+     * @param onRecordStored is called with each stored record
+     */
+    public LastKnownTopology(
+            ReplicatedLog log,
+            BiFunction<Instance, Instant, LastKnownServer> toRecord,
+            Consumer<LastKnownServer> onRecordStored) {
+        this.log = log;
+        this.toRecord = toRecord;
+        this.onRecordStored = onRecordStored;
+    }
+
+    /** Must be called with the initial replicated state and with each later state. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged part of the state is the same object
+    public void onApplied(ReplicatedState state) {
+        FleetState previousFleet = appliedFleet;
+        if (state.fleet() != previousFleet) {
+            appliedFleet = state.fleet();
+            state.fleet().recordedSince(previousFleet).forEach(onRecordStored);
+            writeNextBatch();
+        }
+    }
+
+    /**
+     * Stores a successful probe if the server has changed. For a failed probe of a server that this process has never
+     * reached, returns the observation with the stored last known state added.
+     */
+    public Observation recordOrFillIn(Observation observation) {
+        Instance server = observation.instance().orElse(null);
+        if (server == null) {
+            LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
+            return storedRecord != null && observation.failure().isPresent()
+                    ? storedRecord.fillInObservation(observation)
+                    : observation;
+        }
+        if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
+            // A follower converts the probe too, because that also tells its connections the server's identity.
+            LastKnownServer currentRecord =
+                    toRecord.apply(server, observation.lastSeen().orElseThrow());
+            if (log.leadership().isLeader() && prepareUpdate(currentRecord, server, observation)) {
+                pendingRecords.put(observation.key(), currentRecord);
+                writeNextBatch();
+            } else {
+                pendingRecords.remove(observation.key());
+            }
+        }
+        return observation;
+    }
+
+    /** Updates the server's role tag, and returns whether the current record should now replace the stored one. */
+    private boolean prepareUpdate(LastKnownServer currentRecord, Instance server, Observation observation) {
+        LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
+        boolean isRecordOutdated = storedRecord == null
+                || currentRecord.differsFrom(storedRecord)
+                || predatesRestart(storedRecord, observation)
+                || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
+        boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isRecordOutdated, observation);
+        mustKeepRecord |= storedRecord != null && updateWritableTag(storedRecord, isRecordOutdated, observation);
+        return isRecordOutdated
+                && !mustKeepRecord
+                && log.supports(Formats.V2)
+                && !isUnprovenSubstitute(storedRecord, server)
+                // The record is the evidence for setting the server read-only again.
+                && !FormerPrimaries.hasRestartedWritable(log.state(), observation);
+    }
+
+    /**
+     * The record of a server that a recovery left behind is the only evidence of which server failed. Until that server
+     * has rejoined or been released, no other server at its address may replace the record, or supply a missing one.
+     */
+    private boolean isUnprovenSubstitute(@Nullable LastKnownServer storedRecord, Instance server) {
+        return log.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(ServerStatus::isUnresolved)
+                        .isPresent()
+                && (storedRecord == null || !storedRecord.isSameServer(server));
+    }
+
+    /**
+     * Whether the record of a current or former primary is older than the server's last restart. Such a record must be
+     * rewritten even if nothing else has changed. Otherwise a setting that an operator changes later would seem to
+     * have been lost in the restart.
+     */
+    private boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
+        return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
+                && (PrimaryRole.recordedIn(storedRecord).isPresent()
+                        || hasTag(observation.key(), Acknowledgers.TAG)
+                        || FormerPrimaries.statusOf(log.state(), observation.key())
+                                .isPresent())
+                && observation
+                        .instance()
+                        .filter(storedRecord.identity()::matches)
+                        .isPresent();
+    }
+
+    /** A restarted node would take such a record to mean that the primary failed right after the takeover. */
+    private boolean predatesTakeover(LastKnownServer storedRecord, LastKnownServer currentRecord) {
+        return log.state().recoveries().involving(storedRecord.key()).stream()
+                .filter(RecoveryRecord::isPlanned)
+                .flatMap(takeover -> takeover.ended().stream())
+                .anyMatch(end -> storedRecord.seenAt().isBefore(end)
+                        && !currentRecord.seenAt().isBefore(end));
+    }
+
+    /**
+     * Remembers the settings that a primary lost in a restart (see {@link PrimaryRole}). Copies them from the stored
+     * record into a tag, and removes the tag once the record shows those settings again.
+     * Either the record or the tag holds the
+     * settings at all times, so a change of leader cannot lose them.
+     *
+     * @return whether the record must stay as it is until the tag is committed
+     */
+    private boolean updateRoleTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
+        InstanceKey key = observation.key();
+        ReplicatedState state = log.state();
+        Map<String, String> tags = state.metadata().tags().get(key);
+        String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
+        if (tag == null && !isRecordOutdated) {
+            return false;
+        }
+        boolean isFenced = state.recoveries().serverStatuses().isFenced(key);
+        if (tag == null) {
+            Optional<PrimaryRole> role =
+                    PrimaryRole.interruptedByRestart(storedRecord, observation).filter(ignored -> !isFenced);
+            role.ifPresent(lostRole -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, lostRole.toTag())));
+            return role.isPresent();
+        }
+        Instance server = observation.instance().orElseThrow();
+        boolean isRestored =
+                PrimaryRole.parse(tag).filter(role -> role.isRestoredOn(server)).isPresent();
+        if (isFenced || server.isReplica() || (isRestored && !isRecordOutdated)) {
+            log.propose(new MetadataChange.DeleteTag(key, PrimaryRole.TAG));
+        }
+        return false;
+    }
+
+    /**
+     * Remembers that the primary of a lossless cluster was writable until it restarted, which tells its {@code read_only}
+     * from an operator's.
+     *
+     * @return whether the record must stay as it is until the tag is committed
+     */
+    private boolean updateWritableTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
+        InstanceKey key = observation.key();
+        boolean isTagged = hasTag(key, ReservedTags.WAS_WRITABLE_TAG);
+        if (!isTagged && !isRecordOutdated) {
+            return false;
+        }
+        Instance server = observation.instance().orElseThrow();
+        boolean isSamePrimary = !server.isReplica()
+                && storedRecord.identity().matches(server)
+                && !log.state().recoveries().serverStatuses().isFenced(key);
+        if (isTagged) {
+            if (!isSamePrimary || !server.isReadOnly()) {
+                log.propose(new MetadataChange.DeleteTag(key, ReservedTags.WAS_WRITABLE_TAG));
+            }
+            return false;
+        }
+        boolean wasWritable = isSamePrimary
+                && server.isReadOnly()
+                && !storedRecord.profile().isReadOnly()
+                && storedRecord.profile().channels().isEmpty()
+                && hasTag(key, Acknowledgers.TAG)
+                && Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt());
+        if (wasWritable) {
+            log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, ""));
+        }
+        return wasWritable;
+    }
+
+    private boolean hasTag(InstanceKey server, String name) {
+        Map<String, String> tags = log.state().metadata().tags().get(server);
+        return tags != null && tags.containsKey(name);
+    }
+
+    /**
+     * Proposes the next batch of pending records. A server can be probed before its discovery is committed; its record
+     * stays pending until then. A failed write is repeated after the server's next probe.
+     */
+    private void writeNextBatch() {
+        if (pendingRecords.isEmpty() || !isWriting.compareAndSet(false, true)) {
+            return;
+        }
+        Set<InstanceKey> knownServers = log.state().fleet().known();
+        List<LastKnownServer> batch = pendingRecords.values().stream()
+                .filter(server -> knownServers.contains(server.key()))
+                .limit(BATCH_SIZE)
+                .toList();
+        if (batch.isEmpty()) {
+            isWriting.set(false);
+            return;
+        }
+        batch.forEach(server -> pendingRecords.remove(server.key(), server));
+        log.propose(new FleetChange.RecordServers(batch)).whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                LOG.warn("Failed to store the last known topology: {}", failure.getMessage());
+                pendingRecords.clear();
+            }
+            isWriting.set(false);
+            writeNextBatch();
+        });
+    }
+}

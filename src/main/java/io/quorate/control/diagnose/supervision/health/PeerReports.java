@@ -1,0 +1,125 @@
+package io.quorate.control.diagnose.supervision.health;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
+import io.quorate.consensus.log.peer.PeerChannel;
+import io.quorate.model.nodes.HealthProblem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Exchanges health reports between Raft nodes: each node asks the others. A reply proves that messages travel in both
+ * directions.
+ */
+public final class PeerReports implements MemberReports {
+
+    static final String TOPIC = "health";
+
+    /**
+     * The fallback topic for nodes that run an older version. Such a node ignores {@link #TOPIC}, so a reply to
+     * the fallback topic is the only sign that it is reachable.
+     */
+    static final String LEGACY_TOPIC = "status";
+
+    /**
+     * The time between requests to a node. It must be below five seconds, because after five seconds without a reply
+     * the channel treats a node as unresponsive and limits the requests to it.
+     */
+    private static final int INTERVAL_TICKS = 4;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final ObjectMapper CBOR = new CBORMapper();
+
+    private final PeerChannel channel;
+    private final Map<String, Report> latestReports = new ConcurrentHashMap<>();
+    private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
+    private volatile List<HealthProblem> ownProblems = List.of();
+    private long ticks;
+
+    private PeerReports(PeerChannel channel) {
+        this.channel = channel;
+    }
+
+    /** Starts answering the other nodes. */
+    public static PeerReports serve(PeerChannel channel) {
+        PeerReports reports = new PeerReports(channel);
+        channel.registerHandler(TOPIC, request -> CompletableFuture.completedFuture(reports.encode()));
+        return reports;
+    }
+
+    @Override
+    public void exchange(List<HealthProblem> problems, List<MemberStatus> otherMembers, boolean isUrgent) {
+        ownProblems = problems;
+        List<String> ids = otherMembers.stream().map(MemberStatus::id).toList();
+        latestReports.keySet().retainAll(ids);
+        boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
+        for (MemberStatus other : otherMembers) {
+            if (isDue || (other.active() && wasUnreachableOrUnavailable(of(other)))) {
+                request(other.id());
+            }
+        }
+    }
+
+    @Override
+    public Report of(MemberStatus other) {
+        return latestReports.getOrDefault(other.id(), Report.NONE);
+    }
+
+    private static boolean wasUnreachableOrUnavailable(Report report) {
+        return !report.isReachable()
+                || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
+    }
+
+    private void request(String node) {
+        if (!nodesAwaitingReply.add(node)) {
+            return;
+        }
+        channel.ask(node, TOPIC, new byte[0], TIMEOUT)
+                .thenApply(PeerReports::decode)
+                .exceptionallyCompose(failure -> channel.ask(node, LEGACY_TOPIC, new byte[0], TIMEOUT)
+                        .thenApply(reply -> new Report(true, Optional.empty())))
+                .whenComplete((report, failure) -> {
+                    latestReports.put(node, failure == null ? report : Report.NONE);
+                    nodesAwaitingReply.remove(node);
+                });
+    }
+
+    private byte[] encode() {
+        ObjectNode reply = CBOR.createObjectNode();
+        ObjectNode problems = reply.putObject("problems");
+        ownProblems.forEach(problem -> problems.put(problem.code().apiName(), problem.message()));
+        try {
+            return CBOR.writeValueAsBytes(reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Report decode(byte[] bytes) {
+        JsonNode reply;
+        try {
+            reply = CBOR.readTree(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<HealthProblem> problems = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> problem : reply.path("problems").properties()) {
+            HealthProblem.Code.fromApiName(problem.getKey())
+                    .ifPresent(code -> problems.add(
+                            new HealthProblem(code, problem.getValue().asText())));
+        }
+        return new Report(true, Optional.of(List.copyOf(problems)));
+    }
+}

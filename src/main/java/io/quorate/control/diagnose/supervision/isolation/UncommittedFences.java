@@ -1,0 +1,76 @@
+package io.quorate.control.diagnose.supervision.isolation;
+
+import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The fences that this node has applied but could not yet commit to the Raft log, kept in a properties file. If the
+ * file is lost, the only effect is that a fenced primary is not made writable again automatically.
+ */
+final class UncommittedFences {
+    private static final Logger LOG = LoggerFactory.getLogger(UncommittedFences.class);
+
+    private final Path file;
+    private final Properties fences = new Properties();
+
+    UncommittedFences(Path file) {
+        this.file = file;
+        if (Files.exists(file)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                fences.load(in);
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.warn(
+                        "Failed to read {}; use set-writeable on any primary that was fenced before the restart: {}",
+                        file,
+                        e.toString());
+            }
+        }
+    }
+
+    /** The uncommitted fences. Does not block. */
+    Map<InstanceKey, IsolationFence> all() {
+        Map<InstanceKey, IsolationFence> fencesByServer = new TreeMap<>();
+        fences.entrySet()
+                .forEach(entry -> InstanceKey.parse(entry.getKey().toString())
+                        .ifPresent(key -> fencesByServer.put(
+                                key, IsolationFence.parse(entry.getValue().toString()))));
+        return fencesByServer;
+    }
+
+    synchronized void put(InstanceKey server, IsolationFence fence) {
+        fences.setProperty(server.toString(), fence.text());
+        save();
+    }
+
+    synchronized void remove(InstanceKey server, IsolationFence fence) {
+        fences.remove(server.toString(), fence.text());
+        save();
+    }
+
+    private void save() {
+        Path temporaryFile = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            try (OutputStream out = Files.newOutputStream(temporaryFile)) {
+                fences.store(out, null);
+            }
+            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to write {}; if this node restarts, use set-writeable on any primary that it fenced: {}",
+                    file,
+                    e.toString());
+        }
+    }
+}

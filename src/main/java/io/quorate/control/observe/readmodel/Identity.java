@@ -1,0 +1,11 @@
+package io.quorate.control.observe.readmodel;
+
+/** Compares by reference. Unchanged parts of an immutable state are reused, so the same object means no change. */
+final class Identity {
+
+    private Identity() {}
+
+    static boolean isSameObject(Object first, Object second) {
+        return first == second;
+    }
+}

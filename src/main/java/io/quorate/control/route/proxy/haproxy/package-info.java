@@ -1,0 +1,5 @@
+/** Controls HAProxy through its runtime API. */
+@NullMarked
+package io.quorate.control.route.proxy.haproxy;
+
+import org.jspecify.annotations.NullMarked;

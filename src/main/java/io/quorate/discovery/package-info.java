@@ -1,5 +1,0 @@
-/** Adds the configured seed servers and stores the identity of each cluster. */
-@NullMarked
-package io.quorate.discovery;
-
-import org.jspecify.annotations.NullMarked;

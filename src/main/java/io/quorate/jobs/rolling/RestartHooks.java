@@ -1,9 +1,0 @@
-package io.quorate.jobs.rolling;
-
-/** Tells whether a cluster has {@code RestartProcesses}. */
-@FunctionalInterface
-public interface RestartHooks {
-
-    /** @param hookSet the cluster's hook set; empty for the top-level hooks */
-    boolean areConfigured(String hookSet);
-}

@@ -1,9 +1,0 @@
-package io.quorate.operations.plan;
-
-import io.quorate.model.InstanceKey;
-
-/** A {@link Step} that deletes a server's data or binary logs. The executor runs it only if the erasure gate agrees. */
-public interface DestructiveStep {
-
-    InstanceKey key();
-}

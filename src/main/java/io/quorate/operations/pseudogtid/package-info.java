@@ -1,5 +1,0 @@
-/** Matches binlog coordinates between servers by Pseudo-GTID. */
-@NullMarked
-package io.quorate.operations.pseudogtid;
-
-import org.jspecify.annotations.NullMarked;

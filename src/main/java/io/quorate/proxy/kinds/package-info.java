@@ -1,5 +1,0 @@
-/** The list of supported kinds of proxy, and the check of their configuration. */
-@NullMarked
-package io.quorate.proxy.kinds;
-
-import org.jspecify.annotations.NullMarked;

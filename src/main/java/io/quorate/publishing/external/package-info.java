@@ -1,5 +1,0 @@
-/** Copies the stored primaries to Consul, etcd and ZooKeeper. */
-@NullMarked
-package io.quorate.publishing.external;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package io.quorate.recovery.plan;
-
-import io.quorate.model.LostCommits.Certainty;
-
-/** Why a successor lacks, or may lack, commits that the failed primary has acknowledged to its clients. */
-public record CommitRisk(Certainty certainty, String description) {}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.act.jobs.plan.rolling;
+
+import org.jspecify.annotations.NullMarked;

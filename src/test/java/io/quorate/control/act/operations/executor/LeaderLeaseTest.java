@@ -1,0 +1,45 @@
+package io.quorate.control.act.operations.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.consensus.log.Leadership;
+import io.quorate.control.observe.readmodel.FakeLog;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LeaderLeaseTest {
+
+    private final FakeLog raftLog = new FakeLog("n1", 7);
+    private final LeaderLease lease = LeaderLease.acquire(raftLog);
+
+    @Test
+    void leaseIsValidOnlyWhileThisNodeIsLeaderInTheSameEpoch() {
+        assertThat(lease.rejectionReason()).isEmpty();
+        raftLog.becomeLeader(raftLog.leadership().epoch() + 1);
+        assertThat(lease.rejectionReason()).isPresent();
+        assertThat(lease.isRejectionTemporary()).isFalse();
+    }
+
+    @Test
+    void leaseEndsWhenAnotherNodeBecomesLeader() {
+        raftLog.loseLeadership();
+        assertThat(lease.rejectionReason()).contains("leadership has changed, n2 is now the leader");
+        assertThat(lease.isRejectionTemporary()).isFalse();
+    }
+
+    @Test
+    void leaseRejectsStepsTemporarilyUntilAMajorityConfirmsTheLeader() {
+        Leadership confirmedLeadership = raftLog.leadership();
+        raftLog.setLeadership(new Leadership(false, confirmedLeadership.epoch(), confirmedLeadership.leader()));
+        assertThat(lease.rejectionReason()).contains("a majority has not confirmed this node's leadership");
+        assertThat(lease.isRejectionTemporary()).isTrue();
+        raftLog.setLeadership(confirmedLeadership);
+        assertThat(lease.rejectionReason()).isEmpty();
+    }
+
+    @Test
+    void aLeaseAcquiredOnAFollowerRejectsStepsPermanently() {
+        raftLog.setLeadership(new Leadership(false, 7, Optional.of("n2")));
+        assertThat(LeaderLease.acquire(raftLog).isRejectionTemporary()).isFalse();
+    }
+}

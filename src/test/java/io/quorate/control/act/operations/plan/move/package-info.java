@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.act.operations.plan.move;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,83 @@
+package io.quorate.control.act.operations.plan.provision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.model.InstanceKey;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PendingCopyTest {
+
+    private static final InstanceKey DONOR = new InstanceKey("db2", 3306);
+    private static final String STORED = "phase:cloning;percent:40;donor:db2:3306;below:[::1]:3307;"
+            + "started:2026-01-02T03:04:05Z;id:abc;attempt:2;followsPrimary:true;bandwidth:50;namedDonor:true";
+
+    private static final PendingCopy COPY = new PendingCopy(
+            new PendingCopy.Request(
+                    "abc",
+                    Instant.parse("2026-01-02T03:04:05Z"),
+                    new InstanceKey("::1", 3307),
+                    true,
+                    new CopyOptions(false, false, 50, Optional.of(DONOR), false),
+                    Optional.empty(),
+                    Optional.empty(),
+                    ""),
+            DONOR,
+            2,
+            "",
+            "",
+            Phase.CLONING,
+            40,
+            "");
+
+    @Test
+    void keepsItsStoredForm() {
+        assertThat(COPY.toTag()).isEqualTo(STORED);
+        assertThat(PendingCopy.parse(STORED)).contains(COPY);
+    }
+
+    @Test
+    void storesThePermitAndWhoAskedForTheCopy() {
+        PendingCopy.Request released = COPY.request();
+        PendingCopy copy = new PendingCopy(
+                new PendingCopy.Request(
+                        released.id(),
+                        released.startedAt(),
+                        released.below(),
+                        true,
+                        released.options(),
+                        Optional.of(new ErasePermit(7, "", "0-1-5,0-7-6")),
+                        Optional.of(new CopySource(1, "", released.startedAt())),
+                        "user:alice"),
+                DONOR,
+                2,
+                "",
+                "",
+                Phase.CLONING,
+                40,
+                "");
+
+        assertThat(copy.toTag())
+                .isEqualTo(
+                        STORED
+                                + ";serverId:7;gtids:0-1-5,0-7-6;sourceId:1;sourceStarted:2026-01-02T03:04:05Z;principal:user:alice");
+        assertThat(PendingCopy.parse(copy.toTag())).contains(copy);
+    }
+
+    @Test
+    void aHooksOutputCannotAddAConfirmation() {
+        PendingCopy failed = COPY.withError(Phase.FAILED, "100%3B;erase:true;discardErrant:true\n" + "x".repeat(900));
+
+        assertThat(PendingCopy.parse(failed.toTag())).contains(failed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"phase:cloning", "donor:db2:3306", "started:2026-01-02T03:04:05Z", "bandwidth:50"})
+    void anIncompleteRecordIsNotARecord(String field) {
+        assertThat(PendingCopy.parse(STORED.replace(field, ""))).isEmpty();
+    }
+}

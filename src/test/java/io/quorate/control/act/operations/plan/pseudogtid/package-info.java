@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.act.operations.plan.pseudogtid;
+
+import org.jspecify.annotations.NullMarked;

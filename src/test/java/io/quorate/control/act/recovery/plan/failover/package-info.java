@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.act.recovery.plan.failover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.diagnose.policy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.control.observe.readmodel;
+
+import org.jspecify.annotations.NullMarked;

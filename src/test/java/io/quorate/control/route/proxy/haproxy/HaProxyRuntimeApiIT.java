@@ -1,0 +1,395 @@
+package io.quorate.control.route.proxy.haproxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.control.route.proxy.Proxy;
+import io.quorate.control.route.proxy.ProxyException;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.model.proxies.ProxyDefinition;
+import io.quorate.model.proxies.ProxyRoute;
+import io.quorate.model.proxies.ProxyState;
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.SandboxHaProxy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Controls the real HAProxy, with plain sockets in place of MySQL servers. */
+class HaProxyRuntimeApiIT {
+
+    private static final Proxy.Guard ALLOWED = () -> {};
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path folder;
+
+    private final ServerSocket first = listen();
+    private final ServerSocket second = listen();
+    private SandboxHaProxy haproxy;
+    private Proxy proxy;
+
+    HaProxyRuntimeApiIT() throws IOException {}
+
+    /** Aborts the test if the program is missing. */
+    Path program() {
+        assumeTrue(SandboxHaProxy.findProgram().isPresent(), "HAProxy is not installed");
+        return SandboxHaProxy.findProgram().orElseThrow();
+    }
+
+    @BeforeEach
+    void startHaProxy() {
+        haproxy = SandboxHaProxy.start(program(), folder, "shop", List.of(key(first), key(second)));
+        proxy = open(haproxy.adminAddress().toString(), "shop", Map.of());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        first.close();
+        second.close();
+        if (haproxy != null) {
+            haproxy.close();
+        }
+    }
+
+    @Test
+    void aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        try (Socket early = connect(haproxy.writerAddress());
+                Socket earlyAtServer = first.accept()) {
+            proxy.hold(ALLOWED);
+            proxy.hold(ALLOWED);
+            try (Socket held = connect(haproxy.writerAddress())) {
+                assertConnected(early, earlyAtServer);
+                assertThat(proxy.openWriterConnections()).isEqualTo(1);
+                proxy.closeWriterConnections(ALLOWED);
+                await().until(() -> proxy.openWriterConnections() == 0);
+
+                Proxy nextLeader = open(haproxy.adminAddress().toString(), "shop", Map.of());
+                nextLeader.route(route(second, first), ALLOWED);
+                assertThat(nextLeader.read()).isEqualTo(state(second, first, true));
+                nextLeader.release(ALLOWED);
+
+                try (Socket heldAtServer = second.accept()) {
+                    assertConnected(held, heldAtServer);
+                }
+            }
+        }
+        assertThat(proxy.read()).isEqualTo(state(second, first, false));
+    }
+
+    @Test
+    void aNewRouteClosesTheOldWritersConnectionsButNotTheOldReaders() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        try (Socket writer = connect(haproxy.writerAddress());
+                Socket writerAtServer = first.accept();
+                Socket reader = connect(haproxy.readerAddress());
+                Socket readerAtServer = second.accept()) {
+            assertConnected(writer, writerAtServer);
+
+            proxy.route(route(second, first), ALLOWED);
+
+            await().until(() -> proxy.openWriterConnections() == 0);
+            assertConnected(reader, readerAtServer);
+            assertThat(proxy.openReaderConnections(key(second))).isEqualTo(1);
+            proxy.closeReaderConnections(key(second), ALLOWED);
+            await().until(() -> proxy.openReaderConnections(key(second)) == 0);
+        }
+    }
+
+    @Test
+    void correctsManualChangesAndOtherwiseSendsNothing() throws Exception {
+        Proxy.Guard refused = () -> {
+            throw new ProxyException("no lease");
+        };
+        proxy.route(route(first, second), ALLOWED);
+        proxy.route(route(first, second), refused);
+        haproxy.command("set server shop_primary/" + key(second) + " state ready; set server shop_replicas/"
+                + key(second) + " state drain");
+        ProxyState drifted = new ProxyState(List.of(key(first), key(second)), List.of(), false);
+
+        assertThatThrownBy(() -> proxy.route(route(first, second), refused)).hasMessage("no lease");
+        assertThat(proxy.read()).isEqualTo(drifted);
+        proxy.route(route(first, second), ALLOWED);
+        assertThat(proxy.read()).isEqualTo(state(first, second, false));
+    }
+
+    @Test
+    void aHoldExpires() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        String variable = "proc.quorate_hold_" + HexFormat.of().formatHex("shop_primary".getBytes(UTF_8));
+        proxy.hold(ALLOWED);
+        try (Socket held = connect(haproxy.writerAddress())) {
+            haproxy.command(
+                    "experimental-mode on; set var " + variable + " date(1); save quorate shop_primary shop_primary");
+
+            try (Socket heldAtServer = first.accept()) {
+                assertConnected(held, heldAtServer);
+            }
+        }
+        assertThat(proxy.read().isHeld()).isFalse();
+    }
+
+    @Test
+    void keepsItsRouteInAReloadAndARestartWithoutQuorate() throws Exception {
+        proxy.route(route(second, first), ALLOWED);
+        assertThat(proxy.risks()).isEmpty();
+
+        haproxy.reload();
+        assertLeadsTo(haproxy.writerAddress(), second);
+        assertLeadsTo(haproxy.readerAddress(), first);
+
+        haproxy.restart();
+        assertLeadsTo(haproxy.readerAddress(), first);
+        assertLeadsTo(haproxy.writerAddress(), second);
+    }
+
+    @Test
+    void afterARestartWritesWaitForTheRouteThatTheProxyMissed() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        haproxy.restart();
+
+        try (Socket early = connect(haproxy.writerAddress())) {
+            proxy.route(route(second, first), ALLOWED);
+            try (Socket atServer = second.accept()) {
+                assertConnected(early, atServer);
+            }
+        }
+    }
+
+    @Test
+    void theProcessThatAReloadReplacedFollowsATakeover() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        try (Socket pooled = connect(haproxy.writerAddress());
+                Socket pooledAtServer = first.accept()) {
+            proxy.hold(ALLOWED);
+            try (Socket heldByOld = connect(haproxy.writerAddress())) {
+                haproxy.reload();
+                assertConnected(pooled, pooledAtServer);
+                assertThat(proxy.read()).isEqualTo(state(first, second, true));
+
+                proxy.route(route(second, first), ALLOWED);
+                assertThat(pooled.getInputStream().read()).isNegative();
+                proxy.release(ALLOWED);
+
+                try (Socket atServer = second.accept()) {
+                    assertConnected(heldByOld, atServer);
+                }
+            }
+        }
+    }
+
+    /** HAProxy 2.6 loses the wake-up of a Lua action if it is suspended at the wrong moment. */
+    @Test
+    void releasesEveryConnectionAfterItWasSuspended() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        proxy.hold(ALLOWED);
+        List<Socket> clients = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            clients.add(connect(haproxy.writerAddress()));
+        }
+        String pid = haproxy.command("show info")
+                .lines()
+                .filter(line -> line.startsWith("Pid: "))
+                .findFirst()
+                .orElseThrow()
+                .substring(5);
+        String suspend = "for i in $(seq 100); do kill -STOP $0; sleep 0.01; kill -CONT $0; done";
+        assertThat(new ProcessBuilder("sh", "-c", suspend, pid).start().waitFor())
+                .isZero();
+
+        proxy.release(ALLOWED);
+
+        for (int i = 0; i < clients.size(); i++) {
+            first.accept().close();
+        }
+        for (Socket client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void holdsWithTheActionAndWithoutAStateFile() throws Exception {
+        restartWith(text -> text.replaceFirst(
+                        "filter lua.quorate_hold",
+                        "tcp-request inspect-delay 35s\n tcp-request content lua.quorate_hold")
+                .replace("filter lua.quorate_hold", "")
+                .replace("lua-load-per-thread", "lua-load")
+                .replaceAll("setenv .*", ""));
+
+        assertThat(proxy.risks()).hasSize(1);
+        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+    }
+
+    @Test
+    void holdsIfItCannotWriteItsStateFile() throws Exception {
+        restartWith(text -> text.replace("quorate.state", "missing/quorate.state"));
+
+        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+        assertThat(proxy.risks()).hasSize(1);
+    }
+
+    @Test
+    void countsConnectionsIfAFrontendAndItsBackendHaveOneName() throws Exception {
+        restartWith(text -> text.replace("listen shop_primary", "frontend shop_primary")
+                .replaceFirst("filter lua.quorate_hold", "$0\n default_backend shop_primary\nbackend shop_primary"));
+
+        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+    }
+
+    private void restartWith(UnaryOperator<String> change) throws IOException {
+        Path file = folder.resolve("haproxy.cfg");
+        Files.writeString(file, change.apply(Files.readString(file)));
+        haproxy.restart();
+    }
+
+    private static void assertLeadsTo(InstanceKey address, ServerSocket server) throws IOException {
+        try (Socket client = connect(address);
+                Socket atServer = server.accept()) {
+            assertConnected(client, atServer);
+        }
+    }
+
+    @Test
+    void aClosedFrontendHasNoWriter() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        haproxy.command("disable frontend shop_primary");
+
+        assertThat(proxy.read().writers()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lua.quorate_hold", "lua"})
+    void routesButRefusesToHoldWithoutTheScriptOrItsRule(String removedText) throws Exception {
+        restartWith(text -> text.replaceAll(".*" + removedText + ".*", ""));
+        proxy.route(route(first, second), ALLOWED);
+        try (Socket client = connect(haproxy.writerAddress());
+                Socket server = first.accept()) {
+            assertConnected(client, server);
+        }
+
+        assertThatThrownBy(() -> proxy.canWriteTo(key(second))).hasMessageContaining(removedText);
+        assertThatThrownBy(() -> proxy.hold(ALLOWED)).hasMessageContaining(removedText);
+    }
+
+    @Test
+    void explainsWhatItCannotControl() throws Exception {
+        String address = haproxy.adminAddress().toString();
+        assertThat(proxy.canWriteTo(new InstanceKey("127.0.0.1", 1))).isFalse();
+        assertThatThrownBy(open(address, "billing", Map.of())::read).hasMessageContaining("billing_primary");
+        assertThatThrownBy(open(address, "shop", Map.of("readerBackend", "absent"))::read)
+                .hasMessageContaining("absent");
+        assertThatThrownBy(
+                        open(address, "x; set server shop_primary/" + key(first) + " state ready; y", Map.of())::read)
+                .isInstanceOf(ProxyException.class);
+        assertThat(proxy.read().writers()).isEmpty();
+
+        Proxy silent =
+                new HaProxyKind().open(definition(key(first).toString(), Map.of()), "shop", Duration.ofMillis(100));
+        assertThatThrownBy(silent::read).hasCauseInstanceOf(SocketTimeoutException.class);
+        haproxy.kill();
+        assertThatThrownBy(proxy::read).isInstanceOf(ProxyException.class);
+    }
+
+    @Test
+    void controlsTheSampleConfigurationThroughAUnixSocket() throws Exception {
+        Path admin = folder.resolve("admin");
+        Path operator = folder.resolve("operator");
+        String guardedAddress = "127.0.0.1:" + FreePort.allocate();
+        String sample = Files.readString(Path.of("conf/haproxy-managed.cfg"))
+                .replaceAll(" (user|group) haproxy", "")
+                .replace("stats socket", "stats socket " + operator + " level operator\n  stats socket")
+                .replace("/run/haproxy/admin.sock", admin.toString())
+                .replace("0.0.0.0:9999", guardedAddress)
+                .replace("/etc/haproxy", folder.toString())
+                .replace("/run/haproxy/quorate", folder + "/sample")
+                .replace("maxconn 8200", "maxconn 200")
+                .replace("maxconn 4000", "maxconn 100")
+                .replace("0.0.0.0:3306", "127.0.0.1:" + FreePort.allocate())
+                .replace("0.0.0.0:3307", "127.0.0.1:" + FreePort.allocate())
+                .replace("db1.example.com:3306 db1.example.com:3306", "db1 " + key(first))
+                .replace("db2.example.com:3306", key(second).toString())
+                .replace("db3.example.com:3306", "127.0.0.1:" + FreePort.allocate());
+        Process process = new ProcessBuilder(
+                        program().toString(),
+                        "-db",
+                        "-f",
+                        Files.writeString(folder.resolve("sample.cfg"), sample).toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("sample.log").toFile())
+                .start();
+        try {
+            Proxy sampleProxy = open(admin.toString(), "shop", Map.of());
+            await().ignoreExceptions().until(() -> sampleProxy.read().writers().isEmpty());
+
+            sampleProxy.route(route(first, second), ALLOWED);
+
+            assertThat(sampleProxy.read()).isEqualTo(state(first, second, false));
+            assertThatThrownBy(open(operator.toString(), "shop", Map.of())::read)
+                    .hasMessageContaining("level admin");
+            assertThatThrownBy(open(guardedAddress, "shop", Map.of())::read)
+                    .as("this host is not among the sample's nodes")
+                    .isInstanceOf(ProxyException.class);
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static void assertConnected(Socket client, Socket server) throws IOException {
+        server.getOutputStream().write(42);
+        assertThat(client.getInputStream().read()).isEqualTo(42);
+    }
+
+    private static Proxy open(String address, String alias, Map<String, String> options) {
+        return new HaProxyKind().open(definition(address, options), alias, TIMEOUT);
+    }
+
+    private static ProxyDefinition definition(String address, Map<String, String> options) {
+        return new ProxyDefinition("lb", "haproxy", List.of("*"), address, Optional.empty(), Secret.NONE, options);
+    }
+
+    private static ProxyRoute route(ServerSocket primary, ServerSocket replica) {
+        return new ProxyRoute(Optional.of(key(primary)), List.of(key(replica)));
+    }
+
+    private static ProxyState state(ServerSocket writer, ServerSocket reader, boolean isHeld) {
+        return new ProxyState(List.of(key(writer)), List.of(key(reader)), isHeld);
+    }
+
+    private static ServerSocket listen() throws IOException {
+        ServerSocket socket = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        return socket;
+    }
+
+    private static Socket connect(InstanceKey address) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.port());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        return socket;
+    }
+
+    private static InstanceKey key(ServerSocket server) {
+        return new InstanceKey("127.0.0.1", server.getLocalPort());
+    }
+}

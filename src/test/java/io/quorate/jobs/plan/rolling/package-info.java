@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.jobs.plan.rolling;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.executor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.plan.gtid;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.plan.move;
-
-import org.jspecify.annotations.NullMarked;

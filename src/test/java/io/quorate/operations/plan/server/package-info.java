@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.plan.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.pseudogtid;
-
-import org.jspecify.annotations.NullMarked;

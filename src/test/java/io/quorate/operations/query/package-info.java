@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.query;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.run;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.policy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.publishing.external;
-
-import org.jspecify.annotations.NullMarked;

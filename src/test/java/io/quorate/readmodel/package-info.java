@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.readmodel;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recovery.plan.failover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recovery.plan.relocation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of planned takeovers on topologies in text form. */
-@NullMarked
-package io.quorate.recovery.plan.takeover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.recovery.run;
-
-import org.jspecify.annotations.NullMarked;
