@@ -62,7 +62,7 @@
     <test.forks>3</test.forks>
     <!-- Integration tests that run one at a time, because they create network interfaces, use a browser (which a new
          interface disturbs), or count elections. -->
-    <test.serial>**/cluster/*IT.java, **/dashboard/web/*IT.java</test.serial>
+    <test.serial>**/cluster/*IT.java, **/http/web/*IT.java</test.serial>
     <!-- Integration tests that do none of that, but need much CPU, mostly for nodes that are processes. They also run
          one at a time, but .ci/run can run them beside the serial tests. This list takes precedence. -->
     <test.heavy>
@@ -685,7 +685,7 @@
             <configuration>
               <excludes>
                 <exclude>io/quorate/demo/**</exclude>
-                <exclude>io/quorate/sandbox/**</exclude>
+                <exclude>io/quorate/demo/sandbox/**</exclude>
                 <exclude>io/quorate/jdbc/**</exclude>
                 <exclude>META-INF/services/java.sql.Driver</exclude>
               </excludes>
@@ -701,7 +701,7 @@
               <classifier>demo</classifier>
               <includes>
                 <include>io/quorate/demo/**</include>
-                <include>io/quorate/sandbox/**</include>
+                <include>io/quorate/demo/sandbox/**</include>
                 <include>io/quorate/jdbc/**</include>
                 <include>META-INF/services/java.sql.Driver</include>
               </includes>

@@ -72,24 +72,24 @@ class LayersTest {
             control.observe.discovery: consensus.statemachine consensus.log control.observe.readmodel control.diagnose.supervision
             control.route.publishing: consensus.statemachine control.observe.readmodel
             control.route.publishing.external: control.route.publishing config adapters.hooks adapters.kv consensus.log control.observe.readmodel control.act.recovery.run consensus.statemachine
-            api: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.observe.readmodel consensus.log
-            service: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.act.operations api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+            service.api: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.observe.readmodel consensus.log
+            service: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.act.operations service.api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
             control.act.jobs.plan control.route.proxy
             service.local: service config control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.act.recovery.run control.diagnose.supervision \
             control.observe.readmodel consensus.log consensus.statemachine control.route.publishing control.act.jobs control.route.proxy
-            readiness: control.act.jobs.plan consensus.audit service config api control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.diagnose.policy control.diagnose.supervision control.observe.readmodel \
+            health.readiness: control.act.jobs.plan consensus.audit service config service.api control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.diagnose.policy control.diagnose.supervision control.observe.readmodel \
             consensus.log consensus.statemachine
-            findings: control.act.jobs.plan control.route.proxy service control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine control.observe.readmodel consensus.log
-            timeline: service api consensus.statemachine control.observe.readmodel
-            http: config timeline service control.diagnose.policy control.diagnose.analysis consensus.statemachine control.act.operations.plan control.act.operations api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+            health.findings: control.act.jobs.plan control.route.proxy service control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine control.observe.readmodel consensus.log
+            health.timeline: service service.api consensus.statemachine control.observe.readmodel
+            http: config health.timeline service control.diagnose.policy control.diagnose.analysis consensus.statemachine control.act.operations.plan control.act.operations service.api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
             control.act.jobs.plan control.route.proxy
-            metrics: control.route.proxy service control.diagnose.analysis control.act.recovery.plan consensus.statemachine api control.observe.readmodel consensus.log
-            jmx: metrics service control.diagnose.analysis control.act.recovery.plan consensus.statemachine api control.observe.readmodel consensus.log
-            alerts.plan: consensus.statemachine
-            alerts: alerts.plan service consensus.statemachine consensus.log
+            health.metrics: control.route.proxy service control.diagnose.analysis control.act.recovery.plan consensus.statemachine service.api control.observe.readmodel consensus.log
+            jmx: health.metrics service control.diagnose.analysis control.act.recovery.plan consensus.statemachine service.api control.observe.readmodel consensus.log
+            health.alerts.plan: consensus.statemachine
+            health.alerts: health.alerts.plan service consensus.statemachine consensus.log
             setup: config service
-            prepare: adapters.mysql control.act.operations.plan
-            sandbox: setup
+            setup.prepare: adapters.mysql control.act.operations.plan
+            demo.sandbox: setup
             cli: client
             jdbc: client
             """.lines()
@@ -103,7 +103,7 @@ class LayersTest {
             "control.act.operations.plan",
             "control.act.recovery.plan",
             "control.act.reconcile.plan",
-            "alerts.plan",
+            "health.alerts.plan",
             "control.act.jobs.plan",
             "consensus.raft.core",
             "consensus.statemachine",
@@ -174,7 +174,7 @@ class LayersTest {
 
     @Test
     void serverJarNeedsNoDemoCode() {
-        String[] demoPackages = {"io.quorate.demo..", "io.quorate.sandbox..", "io.quorate.jdbc.."};
+        String[] demoPackages = {"io.quorate.demo..", "io.quorate.demo.sandbox..", "io.quorate.jdbc.."};
         noClasses()
                 .that()
                 .resideOutsideOfPackages(demoPackages)
@@ -327,8 +327,8 @@ class LayersTest {
                         "io.quorate.adapters.mysql..",
                         "io.quorate.adapters.kv..",
                         "io.quorate.adapters.hooks..",
-                        "io.quorate.sandbox..",
-                        "io.quorate.api..",
+                        "io.quorate.demo.sandbox..",
+                        "io.quorate.service.api..",
                         "io.quorate.client..",
                         "io.quorate.cli..")
                 .should()

@@ -1,14 +1,14 @@
 package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.DataCenterNetwork;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxHost;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.DataCenterNetwork;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxHost;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

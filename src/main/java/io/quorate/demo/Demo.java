@@ -1,10 +1,10 @@
 package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

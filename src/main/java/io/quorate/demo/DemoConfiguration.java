@@ -1,10 +1,10 @@
 package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.demo.sandbox.ClientAddress;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxHost;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ClientAddress;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxHost;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,8 +1,8 @@
 package io.quorate.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

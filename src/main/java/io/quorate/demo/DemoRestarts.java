@@ -1,7 +1,7 @@
 package io.quorate.demo;
 
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.quorate.demo;
 
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerGrant;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.util.stream.Collectors;
 
 /** Prepares the demo's servers as {@code docs/durability.md} advises. Quorate sets up semi-sync on them. */

@@ -1,10 +1,10 @@
 package io.quorate.demo;
 
 import io.quorate.app.process.TemporaryFolder;
-import io.quorate.sandbox.DataCenterNetwork;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.DataCenterNetwork;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.http;
 
-import io.quorate.api.Json;
+import io.quorate.service.api.Json;
 
 /**
  * An invalid request, which is answered with an {@code ERROR} envelope. Parsing code throws it so that handlers need no

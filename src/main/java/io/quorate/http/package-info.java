@@ -1,7 +1,7 @@
 /**
  * The HTTP interface: orchestrator's {@code /api/...}, {@code /api/v2/...} with its event stream, and the files of the
  * web UI. Handlers parse a request, query the read model or propose a change to the replicated log, and render the
- * result with the {@code api} package.
+ * result with the {@code service.api} package.
  *
  * <p>This package contains no domain rules and connects to no database or MySQL server. It calls the interfaces
  * {@link io.quorate.service.port.DiscoveryCommands}, {@link io.quorate.service.port.RecoveryCommands} and

@@ -1,15 +1,15 @@
 package io.quorate.jmx;
 
-import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
-import io.quorate.metrics.ClusterMetrics;
+import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Thresholds;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.service.api.v2.ReadinessDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Locale;

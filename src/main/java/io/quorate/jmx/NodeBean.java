@@ -1,7 +1,7 @@
 package io.quorate.jmx;
 
 import io.quorate.control.observe.readmodel.ReadModel;
-import io.quorate.metrics.ClusterMetrics;
+import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.service.port.FindingQueries;

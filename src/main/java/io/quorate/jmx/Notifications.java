@@ -1,9 +1,9 @@
 package io.quorate.jmx;
 
-import io.quorate.api.v2.DiagnosisLabel;
 import io.quorate.control.observe.readmodel.FleetEvent;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.api.v2.DiagnosisLabel;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

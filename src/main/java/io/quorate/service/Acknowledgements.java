@@ -1,11 +1,11 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge.Scope;
 import io.quorate.control.observe.readmodel.ClusterRecoveries;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

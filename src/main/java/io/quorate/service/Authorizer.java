@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.FleetChange;
@@ -18,6 +17,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.users.Role;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

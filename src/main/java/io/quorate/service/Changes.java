@@ -1,11 +1,11 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.Transition;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

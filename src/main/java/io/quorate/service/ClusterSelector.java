@@ -1,9 +1,9 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.base.regex.UserPattern;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.ClusterFilter;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.ClusterChange.SetPolicy;
 import io.quorate.consensus.statemachine.KeyValues;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -16,6 +15,7 @@ import io.quorate.control.observe.readmodel.TopologyRecorder;
 import io.quorate.control.route.publishing.Primaries;
 import io.quorate.control.route.publishing.PrimaryEntries;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.api.v2.ProblemCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;

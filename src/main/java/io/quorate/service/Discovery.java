@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.plan.Cause;
@@ -9,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.DiscoveryCommands;
 import java.time.Duration;
 import java.util.List;

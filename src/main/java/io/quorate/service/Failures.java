@@ -1,11 +1,11 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.log.ChangeRejected;
 import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.consensus.log.OutcomeUnknown;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.api.v2.ProblemCode;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;

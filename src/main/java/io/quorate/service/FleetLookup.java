@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.base.text.ShellWord;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.plan.Cause;
@@ -15,6 +14,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
@@ -10,6 +9,7 @@ import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.service.api.v2.ProblemCode;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -12,6 +11,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.WorkState;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.Role;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.LocalMember;
 import java.util.Map;
 import java.util.Optional;

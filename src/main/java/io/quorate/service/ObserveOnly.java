@@ -1,7 +1,7 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 
 /** Refuses requests that an observe-only node must not carry out. */

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.KeyValueChange.Condition;
 import io.quorate.consensus.statemachine.KeyValueChange.WriteKeyValues;
@@ -11,6 +10,7 @@ import io.quorate.control.route.publishing.PrimaryEntries;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.Collection;

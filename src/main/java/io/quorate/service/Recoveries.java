@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange.SetRecoveriesDisabled;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -13,6 +12,7 @@ import io.quorate.control.observe.readmodel.SuccessorChain;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;

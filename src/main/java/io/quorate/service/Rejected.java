@@ -1,10 +1,10 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.Problem;
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.service.api.v2.Problem;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -14,6 +13,7 @@ import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReservedStatuses;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.Optional;
 
 /**

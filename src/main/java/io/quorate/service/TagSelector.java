@@ -1,7 +1,7 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.control.act.operations.plan.Cause;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.Map;
 
 /**

@@ -1,10 +1,10 @@
 package io.quorate.service;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.IncidentFixture.Durability;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,8 +1,8 @@
 package io.quorate.app;
 
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;

@@ -3,10 +3,10 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.app.FailingDisk.Fault;
-import io.quorate.cluster.SmallDisk;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.app.cluster.SmallDisk;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -2,12 +2,12 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.TestServers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -2,14 +2,14 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,10 +3,10 @@ package io.quorate.app;
 import static io.quorate.app.DurabilityFixture.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TopologyCheck;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TopologyCheck;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

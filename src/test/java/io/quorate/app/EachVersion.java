@@ -11,5 +11,5 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest
-@MethodSource("io.quorate.sandbox.TestServers#failoverVersions")
+@MethodSource("io.quorate.demo.sandbox.TestServers#failoverVersions")
 @interface EachVersion {}

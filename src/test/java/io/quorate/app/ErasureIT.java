@@ -4,10 +4,10 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.ServerStatus;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TopologyBuilder;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TopologyBuilder;
 import io.quorate.sim.RecommendedConfiguration;
 import java.time.Duration;
 import java.util.List;

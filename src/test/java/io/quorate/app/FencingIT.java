@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,11 +2,11 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.InProcessClient;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.findings.FindingCode;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sim.RecommendedConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.cluster.NodeClassPath;
 import io.quorate.app.process.Folders;
-import io.quorate.cluster.NodeClassPath;
-import io.quorate.sandbox.SandboxFolders;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.SandboxFolders;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -24,9 +24,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.quorate.app.JdbcFixture.Vendor;
 import io.quorate.app.JdbcMoves.Check;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.jdbc.QuorateDataSource;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.StallableLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

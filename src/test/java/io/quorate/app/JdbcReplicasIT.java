@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.JdbcFixture.Vendor;
 import io.quorate.cli.InProcessClient;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServiceManager;
-import io.quorate.sandbox.TopologyBuilder;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServiceManager;
+import io.quorate.demo.sandbox.TopologyBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.quorate.app;
 
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.StallableLink;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.StallableLink;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -2,12 +2,12 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.model.Instance;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.TestServers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Test;
 
 /** The last step of an upgrade: the primary is the only server left on the old version. */

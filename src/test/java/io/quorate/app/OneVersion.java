@@ -14,5 +14,5 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ParameterizedTest
-@MethodSource("io.quorate.sandbox.TestServers#decisionVersions")
+@MethodSource("io.quorate.demo.sandbox.TestServers#decisionVersions")
 @interface OneVersion {}

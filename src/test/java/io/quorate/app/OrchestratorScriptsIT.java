@@ -3,8 +3,8 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

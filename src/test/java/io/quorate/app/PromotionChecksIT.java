@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.StallableLink;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.StallableLink;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

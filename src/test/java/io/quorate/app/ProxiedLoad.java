@@ -2,8 +2,8 @@ package io.quorate.app;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

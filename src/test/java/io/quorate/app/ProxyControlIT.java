@@ -4,14 +4,14 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.demo.sandbox.ClientAddress;
+import io.quorate.demo.sandbox.SandboxHaProxy;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.model.proxies.ProxyStatus;
-import io.quorate.sandbox.ClientAddress;
-import io.quorate.sandbox.SandboxHaProxy;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

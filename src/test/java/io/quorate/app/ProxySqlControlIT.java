@@ -4,9 +4,9 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.route.proxy.proxysql.ProxySqlStandIn;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

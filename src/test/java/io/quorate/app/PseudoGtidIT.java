@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.kv.EtcdServer;
 import io.quorate.adapters.kv.FakeConsul;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.TopologyCheck;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.TopologyCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

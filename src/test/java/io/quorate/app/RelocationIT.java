@@ -3,8 +3,8 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,19 +1,19 @@
 package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.awaitThat;
-import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
-import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
+import static io.quorate.demo.sandbox.ServerDistribution.MARIADB_11_4;
+import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -1,7 +1,7 @@
 package io.quorate.app;
 
+import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.sandbox.SandboxServer;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -3,13 +3,13 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
-import io.quorate.sandbox.TestServers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.awaitThat;
-import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
-import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
-import static io.quorate.sandbox.ServerDistribution.MYSQL_9;
+import static io.quorate.demo.sandbox.ServerDistribution.MARIADB_11_4;
+import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_8_0;
+import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_9;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

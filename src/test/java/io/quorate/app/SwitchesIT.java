@@ -3,9 +3,9 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -3,10 +3,10 @@ package io.quorate.app;
 import static io.quorate.model.ReservedTags.REPLACED_SOURCE_TAG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.SandboxException;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.SandboxException;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.quorate.app;
 
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

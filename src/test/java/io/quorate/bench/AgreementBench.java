@@ -1,13 +1,13 @@
 package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.MonitoredCluster;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.MonitoredCluster;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

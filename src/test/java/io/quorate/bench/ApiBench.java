@@ -1,8 +1,8 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.Network;
-import io.quorate.cluster.QuorateCluster;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.Network;
+import io.quorate.app.cluster.QuorateCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

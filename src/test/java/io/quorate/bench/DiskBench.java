@@ -3,7 +3,7 @@ package io.quorate.bench;
 import io.quorate.app.FailingDisk;
 import io.quorate.app.FailingDisk.Fault;
 import io.quorate.app.FailingDisk.Outage;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.Map;
 
 /**

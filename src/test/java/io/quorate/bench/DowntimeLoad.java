@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.PlainHttp;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.PlainHttp;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
 import java.time.Duration;

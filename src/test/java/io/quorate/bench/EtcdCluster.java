@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.PlainHttp;
-import io.quorate.sandbox.FreePort;
+import io.quorate.app.cluster.PlainHttp;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

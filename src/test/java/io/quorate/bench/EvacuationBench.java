@@ -2,12 +2,12 @@ package io.quorate.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.PlainHttp;
+import io.quorate.app.cluster.QuorateCluster;
 import io.quorate.bench.fleet.SimulatedFleet;
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.PlainHttp;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

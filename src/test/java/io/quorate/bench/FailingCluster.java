@@ -1,13 +1,13 @@
 package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxException;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxException;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

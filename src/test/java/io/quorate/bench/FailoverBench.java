@@ -1,8 +1,8 @@
 package io.quorate.bench;
 
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

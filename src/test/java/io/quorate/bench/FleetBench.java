@@ -1,15 +1,15 @@
 package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
 import io.quorate.bench.fleet.SimulatedFleet;
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.bench;
 
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.soak.MultiClusterFixture;
+import io.quorate.app.soak.MultiClusterFixture;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.bench;
 
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.quorate.bench;
 
 import io.quorate.app.LocalNode;
 import io.quorate.app.WriteLoad;
+import io.quorate.demo.sandbox.ReplicaSpec;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sandbox.ReplicaSpec;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,15 +1,15 @@
 package io.quorate.bench;
 
+import io.quorate.app.cluster.NodeOptions;
 import io.quorate.app.process.TemporaryFolder;
-import io.quorate.cluster.NodeOptions;
 import io.quorate.demo.DataCenters;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.DataCenterNetwork;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxException;
-import io.quorate.sandbox.SandboxHost;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.DataCenterNetwork;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxException;
+import io.quorate.demo.sandbox.SandboxHost;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.quorate.bench;
 
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.Network;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
 import io.quorate.bench.KeyValueLoad.ConnectionFactory;
 import io.quorate.bench.KeyValueLoad.Kind;
 import io.quorate.bench.KeyValueLoad.Outcome;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
+import io.quorate.demo.sandbox.FreePort;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

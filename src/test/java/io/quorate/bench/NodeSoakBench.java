@@ -1,9 +1,9 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.NodeSoak;
-import io.quorate.cluster.NodeSoak.PassedRound;
-import io.quorate.cluster.NodeSoak.SoakOptions;
-import io.quorate.sandbox.Sandbox;
+import io.quorate.app.cluster.NodeSoak;
+import io.quorate.app.cluster.NodeSoak.PassedRound;
+import io.quorate.app.cluster.NodeSoak.SoakOptions;
+import io.quorate.demo.sandbox.Sandbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorate.bench;
 
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.soak.OperationsSoak;
-import io.quorate.soak.OperationsSoak.Event;
+import io.quorate.app.soak.OperationsSoak;
+import io.quorate.app.soak.OperationsSoak.Event;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

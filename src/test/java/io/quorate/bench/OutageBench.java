@@ -3,11 +3,11 @@ package io.quorate.bench;
 import static io.quorate.bench.FleetBench.secondsSince;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
 import io.quorate.bench.fleet.SimulatedFleet;
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
 import io.quorate.model.InstanceKey;
 import io.quorate.sim.RecommendedConfiguration;
 import java.io.IOException;

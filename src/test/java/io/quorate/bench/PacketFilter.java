@@ -1,6 +1,6 @@
 package io.quorate.bench;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

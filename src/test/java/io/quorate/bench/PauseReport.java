@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.QuorateCluster;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.QuorateCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

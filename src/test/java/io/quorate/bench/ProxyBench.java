@@ -6,11 +6,11 @@ import static io.quorate.bench.SwitchedCluster.REPLICAS;
 
 import io.quorate.app.LocalNode;
 import io.quorate.app.ProxiedLoad;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxHaProxy;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxHaProxy;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

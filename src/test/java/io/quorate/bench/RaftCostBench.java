@@ -1,11 +1,11 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NamespaceNetwork;
-import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.NamespaceNetwork;
+import io.quorate.app.cluster.Network;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

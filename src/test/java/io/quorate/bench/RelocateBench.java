@@ -2,11 +2,11 @@ package io.quorate.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.LocalNode;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;

@@ -1,11 +1,11 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
-import io.quorate.cluster.SharedBackendNodes;
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
+import io.quorate.app.cluster.SharedBackendNodes;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;

@@ -1,11 +1,11 @@
 package io.quorate.bench;
 
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.soak.Soak;
-import io.quorate.soak.Soak.RoundResult;
-import io.quorate.soak.Soak.SoakOption;
-import io.quorate.soak.Soak.SoakPlan;
+import io.quorate.app.soak.Soak;
+import io.quorate.app.soak.Soak.RoundResult;
+import io.quorate.app.soak.Soak.SoakOption;
+import io.quorate.app.soak.Soak.SoakPlan;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.quorate.bench;
 
-import io.quorate.cluster.PlainHttp;
+import io.quorate.app.cluster.PlainHttp;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

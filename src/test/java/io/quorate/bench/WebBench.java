@@ -1,7 +1,7 @@
 package io.quorate.bench;
 
-import io.quorate.dashboard.web.Browser;
-import io.quorate.dashboard.web.SampleFleet;
+import io.quorate.http.web.Browser;
+import io.quorate.http.web.SampleFleet;
 import java.util.stream.DoubleStream;
 
 /**

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServiceManager;
+import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServiceManager;
-import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.quorate.client.ClientSettings;
 import io.quorate.client.Finding;
 import io.quorate.client.QuorateClient;
-import io.quorate.findings.TestFleet;
+import io.quorate.health.findings.TestFleet;
 import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;

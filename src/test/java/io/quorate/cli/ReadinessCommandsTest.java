@@ -2,10 +2,6 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.v2.DocumentCodec;
-import io.quorate.api.v2.ReadinessDocument;
-import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.client.ScriptedNode;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -17,6 +13,10 @@ import io.quorate.control.act.recovery.plan.readiness.ReadinessFixtures;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.model.Topologies;
+import io.quorate.service.api.v2.DocumentCodec;
+import io.quorate.service.api.v2.ReadinessDocument;
+import io.quorate.service.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.service.api.v2.RecoveryExplanationDocument;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

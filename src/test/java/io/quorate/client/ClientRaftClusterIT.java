@@ -2,11 +2,11 @@ package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.ClusterNode;
-import io.quorate.cluster.LoopbackNetwork;
-import io.quorate.cluster.Network;
-import io.quorate.cluster.NodeOptions;
-import io.quorate.cluster.QuorateCluster;
+import io.quorate.app.cluster.ClusterNode;
+import io.quorate.app.cluster.LoopbackNetwork;
+import io.quorate.app.cluster.Network;
+import io.quorate.app.cluster.NodeOptions;
+import io.quorate.app.cluster.QuorateCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

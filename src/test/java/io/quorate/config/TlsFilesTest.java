@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.Certificates;
+import io.quorate.app.cluster.Certificates;
 import io.quorate.config.Finding.Severity;
 import java.nio.file.Files;
 import java.nio.file.Path;

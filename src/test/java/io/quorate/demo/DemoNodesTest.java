@@ -2,8 +2,8 @@ package io.quorate.demo;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.demo.sandbox.FreePort;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

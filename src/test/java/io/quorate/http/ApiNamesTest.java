@@ -2,8 +2,8 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.quorate.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.statemachine.Formats;
-import io.quorate.findings.TestFleet;
+import io.quorate.health.findings.TestFleet;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.users.Permissions;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.sim.SimJobs;
 import java.util.List;
 import java.util.Map;

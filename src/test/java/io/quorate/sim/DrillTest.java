@@ -2,8 +2,6 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.v2.DrillReportDocument;
-import io.quorate.api.v2.JobDocument;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.control.act.jobs.plan.drill.DrillResult;
@@ -14,6 +12,8 @@ import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
+import io.quorate.service.api.v2.DrillReportDocument;
+import io.quorate.service.api.v2.JobDocument;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.consensus.statemachine.ClusterChange;
@@ -18,6 +17,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;

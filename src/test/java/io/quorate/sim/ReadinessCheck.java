@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
-import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import static java.util.stream.Collectors.joining;
 
-import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.config.Configuration;
 import io.quorate.config.WarmUpConfiguration;
 import io.quorate.config.keys.Key;
@@ -21,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimNetwork;

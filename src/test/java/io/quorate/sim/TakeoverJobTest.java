@@ -3,7 +3,6 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.JobChange;
@@ -22,6 +21,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.users.Permissions;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.sim.SimJobs.LeaderLoss;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;

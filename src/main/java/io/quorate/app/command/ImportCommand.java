@@ -1,9 +1,6 @@
 package io.quorate.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.api.v2.DocumentCodec;
-import io.quorate.api.v2.ImportReport;
-import io.quorate.api.v2.ImportRequest;
 import io.quorate.app.migration.ApiReader;
 import io.quorate.app.migration.BackendSource;
 import io.quorate.app.migration.SourceApi;
@@ -11,6 +8,9 @@ import io.quorate.config.Configuration;
 import io.quorate.config.keys.Values;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Printable;
+import io.quorate.service.api.v2.DocumentCodec;
+import io.quorate.service.api.v2.ImportReport;
+import io.quorate.service.api.v2.ImportRequest;
 import io.quorate.service.imports.ImportPlan;
 import java.io.IOException;
 import java.io.PrintWriter;

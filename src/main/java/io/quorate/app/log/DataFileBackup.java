@@ -1,7 +1,7 @@
 package io.quorate.app.log;
 
-import io.quorate.api.v2.RestoreDocument;
 import io.quorate.consensus.journal.sqlite.BackupTable;
+import io.quorate.service.api.v2.RestoreDocument;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
 import java.io.ByteArrayInputStream;

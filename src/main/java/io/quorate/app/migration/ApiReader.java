@@ -1,16 +1,16 @@
 package io.quorate.app.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.api.v2.ImportRequest;
-import io.quorate.api.v2.ImportRequest.ImportedAcknowledgement;
-import io.quorate.api.v2.ImportRequest.ImportedAlias;
-import io.quorate.api.v2.ImportRequest.ImportedHostname;
-import io.quorate.api.v2.ImportRequest.ImportedPeriod;
-import io.quorate.api.v2.ImportRequest.ImportedPoolMember;
-import io.quorate.api.v2.ImportRequest.ImportedRecovery;
-import io.quorate.api.v2.ImportRequest.ImportedRule;
-import io.quorate.api.v2.ImportRequest.ImportedStep;
-import io.quorate.api.v2.ImportRequest.ImportedTag;
+import io.quorate.service.api.v2.ImportRequest;
+import io.quorate.service.api.v2.ImportRequest.ImportedAcknowledgement;
+import io.quorate.service.api.v2.ImportRequest.ImportedAlias;
+import io.quorate.service.api.v2.ImportRequest.ImportedHostname;
+import io.quorate.service.api.v2.ImportRequest.ImportedPeriod;
+import io.quorate.service.api.v2.ImportRequest.ImportedPoolMember;
+import io.quorate.service.api.v2.ImportRequest.ImportedRecovery;
+import io.quorate.service.api.v2.ImportRequest.ImportedRule;
+import io.quorate.service.api.v2.ImportRequest.ImportedStep;
+import io.quorate.service.api.v2.ImportRequest.ImportedTag;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.quorate.app.migration;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.api.v2.ImportRequest;
 import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.BackendKeys;
 import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.store.StoreSettings;
+import io.quorate.service.api.v2.ImportRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

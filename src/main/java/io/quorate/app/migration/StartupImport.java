@@ -1,6 +1,5 @@
 package io.quorate.app.migration;
 
-import io.quorate.api.v2.ImportRequest;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.log.LogUnavailable;
@@ -11,6 +10,7 @@ import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ImportRequest;
 import io.quorate.service.imports.ImportPlan;
 import java.time.InstantSource;
 import java.util.Optional;

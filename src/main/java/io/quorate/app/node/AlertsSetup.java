@@ -1,11 +1,11 @@
 package io.quorate.app.node;
 
 import akka.actor.typed.ActorSystem;
-import io.quorate.alerts.AlertService;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.settings.AlertSettingsMapper;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.consensus.log.peer.PeerChannel;
+import io.quorate.health.alerts.AlertService;
 import java.time.InstantSource;
 
 /** Connects a node's alerts to its log and configuration. They stop when the actor system terminates. */

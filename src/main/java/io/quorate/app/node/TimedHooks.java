@@ -6,7 +6,7 @@ import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.recovery.run.RecoveryServices;
-import io.quorate.metrics.Samples;
+import io.quorate.health.metrics.Samples;
 import java.util.function.Consumer;
 
 /** Reports the duration and result of each hook, including those that the recovery does not wait for. */

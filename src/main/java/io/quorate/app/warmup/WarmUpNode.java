@@ -25,7 +25,7 @@ import io.quorate.control.observe.readmodel.LiveReadModel;
 import io.quorate.control.observe.readmodel.NodeFacts;
 import io.quorate.control.observe.readmodel.ProbeSamples;
 import io.quorate.control.observe.readmodel.ReadModel;
-import io.quorate.metrics.Samples;
+import io.quorate.health.metrics.Samples;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package io.quorate.http.routing;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawHeader;
-import io.quorate.api.v1.Envelope;
 import io.quorate.consensus.log.ChangeRejected;
 import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.consensus.log.OutcomeUnknown;
@@ -13,6 +12,7 @@ import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.RequestIds;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v1.Envelope;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.quorate.http.routing;
 
 import akka.http.javadsl.model.HttpEntity;
-import io.quorate.api.Json;
 import io.quorate.http.ApiResponse;
+import io.quorate.service.api.Json;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

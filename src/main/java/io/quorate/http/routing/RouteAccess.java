@@ -1,10 +1,10 @@
 package io.quorate.http.routing;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.users.Role;
 import io.quorate.service.Authorizer;
 import io.quorate.service.Rejected;
 import io.quorate.service.Requester;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.catalog.OperationCatalog;
 import java.util.HashMap;
 import java.util.Map;

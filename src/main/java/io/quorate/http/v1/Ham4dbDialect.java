@@ -1,8 +1,8 @@
 package io.quorate.http.v1;
 
 import akka.http.javadsl.model.HttpEntity;
-import io.quorate.api.v1.Envelope;
 import io.quorate.http.ApiResponse;
+import io.quorate.service.api.v1.Envelope;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

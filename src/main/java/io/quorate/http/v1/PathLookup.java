@@ -1,6 +1,5 @@
 package io.quorate.http.v1;
 
-import io.quorate.api.v1.KeyJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.HostMatch;
@@ -10,6 +9,7 @@ import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v1.KeyJson;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,5 @@
 package io.quorate.http.v1;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.ClusterInfoJson;
-import io.quorate.api.v1.InstanceJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ControlReplicas;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -12,6 +9,9 @@ import io.quorate.http.HttpSettings;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.ClusterInfoJson;
+import io.quorate.service.api.v1.InstanceJson;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.time.InstantSource;

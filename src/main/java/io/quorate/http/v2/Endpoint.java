@@ -1,6 +1,6 @@
 package io.quorate.http.v2;
 
-import io.quorate.api.v2.ProblemCode;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

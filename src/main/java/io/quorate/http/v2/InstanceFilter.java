@@ -1,7 +1,5 @@
 package io.quorate.http.v2;
 
-import io.quorate.api.v2.ClusterDocument;
-import io.quorate.api.v2.InstanceDocument;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.HttpSettings;
 import io.quorate.model.Instance;
@@ -11,6 +9,8 @@ import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerVersion;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ClusterDocument;
+import io.quorate.service.api.v2.InstanceDocument;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;

@@ -1,24 +1,24 @@
 package io.quorate.http.v2;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.TOO_MANY_WATCHERS;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.TOO_MANY_WATCHERS;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
-import io.quorate.api.v2.ApiTokenDocument;
-import io.quorate.api.v2.FleetDocument;
-import io.quorate.api.v2.FleetDocument.FleetCluster;
-import io.quorate.api.v2.NewMember;
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.ProgressDocument;
-import io.quorate.api.v2.RaftClusterDocument;
-import io.quorate.api.v2.RaftClusterDocument.RaftChangeDocument;
-import io.quorate.api.v2.RestoreDocument;
-import io.quorate.api.v2.RouteDocument;
-import io.quorate.api.v2.SessionDocument;
-import io.quorate.api.v2.SignInRequest;
 import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
+import io.quorate.service.api.v2.ApiTokenDocument;
+import io.quorate.service.api.v2.FleetDocument;
+import io.quorate.service.api.v2.FleetDocument.FleetCluster;
+import io.quorate.service.api.v2.NewMember;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.ProgressDocument;
+import io.quorate.service.api.v2.RaftClusterDocument;
+import io.quorate.service.api.v2.RaftClusterDocument.RaftChangeDocument;
+import io.quorate.service.api.v2.RestoreDocument;
+import io.quorate.service.api.v2.RouteDocument;
+import io.quorate.service.api.v2.SessionDocument;
+import io.quorate.service.api.v2.SignInRequest;
 import java.util.ArrayList;
 import java.util.List;
 

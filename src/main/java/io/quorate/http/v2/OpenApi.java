@@ -1,10 +1,10 @@
 package io.quorate.http.v2;
 
-import io.quorate.api.v2.Problem;
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.Schemas;
 import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
+import io.quorate.service.api.v2.Problem;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.Schemas;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

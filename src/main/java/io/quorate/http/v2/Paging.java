@@ -1,8 +1,8 @@
 package io.quorate.http.v2;
 
-import io.quorate.api.v2.Page;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.Page;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;

@@ -1,9 +1,9 @@
 package io.quorate.http.v2;
 
-import io.quorate.api.v2.DowntimeRequest;
 import io.quorate.service.Downtimes;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DowntimeRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

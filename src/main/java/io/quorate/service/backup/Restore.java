@@ -1,7 +1,5 @@
 package io.quorate.service.backup;
 
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.RestoreDocument;
 import io.quorate.consensus.log.ChangeRejected;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
@@ -16,6 +14,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.RestoreDocument;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

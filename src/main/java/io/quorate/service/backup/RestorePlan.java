@@ -1,9 +1,9 @@
 package io.quorate.service.backup;
 
-import io.quorate.api.v2.RestoreDocument;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Footprint;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.service.api.v2.RestoreDocument;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,7 +7,6 @@ import static io.quorate.service.catalog.OperationOption.number;
 import static io.quorate.service.catalog.OperationOption.seconds;
 import static io.quorate.service.catalog.OperationOption.text;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.control.act.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.control.act.operations.plan.gtid.DisableGtid;
 import io.quorate.control.act.operations.plan.gtid.EnableGtid;
@@ -60,6 +59,7 @@ import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.catalog.OperationKind.Result;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.service.catalog;
 
-import io.quorate.api.v2.OperationDocument;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Failures;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.OperationDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,6 @@ import static io.quorate.service.declaration.DeclarationParser.POLICY;
 import static io.quorate.service.declaration.DeclarationParser.PROMOTION_RULE;
 import static io.quorate.service.declaration.DeclarationParser.TAGS;
 
-import io.quorate.api.v2.DeclarationDocuments.DeclaredChange;
 import io.quorate.base.text.Suggestion;
 import io.quorate.consensus.statemachine.ClusterChange.ApplyDeclaration.ClusterEdit;
 import io.quorate.consensus.statemachine.MetadataChange.DeleteTag;
@@ -21,6 +20,7 @@ import io.quorate.model.ReservedTags;
 import io.quorate.service.Clusters;
 import io.quorate.service.Rejected;
 import io.quorate.service.Tags;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclaredChange;
 import io.quorate.service.declaration.DeclaredCluster.Server;
 import io.quorate.service.declaration.DeclaredCluster.Value;
 import io.quorate.service.declaration.DeclaredCluster.Values;

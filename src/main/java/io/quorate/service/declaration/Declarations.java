@@ -1,9 +1,5 @@
 package io.quorate.service.declaration;
 
-import io.quorate.api.v2.DeclarationDocuments.DeclarationExport;
-import io.quorate.api.v2.DeclarationDocuments.DeclarationReport;
-import io.quorate.api.v2.DeclarationDocuments.DeclaredChange;
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.base.text.Plurals;
 import io.quorate.consensus.statemachine.ClusterChange.ApplyDeclaration;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -11,6 +7,10 @@ import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Requester;
 import io.quorate.service.Services;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclarationExport;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclarationReport;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclaredChange;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.declaration.DeclarationPlanner.Plan;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.quorate.service.declaration;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.Printable;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

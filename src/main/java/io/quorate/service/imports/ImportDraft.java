@@ -1,11 +1,11 @@
 package io.quorate.service.imports;
 
-import io.quorate.api.v2.DocumentCodec;
-import io.quorate.api.v2.ImportReport;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DocumentCodec;
+import io.quorate.service.api.v2.ImportReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
 package io.quorate.service.imports;
 
-import io.quorate.api.v2.ImportReport;
-import io.quorate.api.v2.ImportRequest;
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.config.keys.Values;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
@@ -12,6 +9,9 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ImportReport;
+import io.quorate.service.api.v2.ImportRequest;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.imports.ImportDraft.Kind;
 import io.quorate.service.imports.ImportDraft.Result;
 import java.time.Instant;

@@ -5,8 +5,6 @@ import static io.quorate.service.imports.ImportDraft.requireValidName;
 import static io.quorate.service.imports.ImportDraft.requireValidTime;
 import static io.quorate.service.imports.ImportDraft.truncate;
 
-import io.quorate.api.v2.ImportRequest.ImportedAcknowledgement;
-import io.quorate.api.v2.ImportRequest.ImportedRecovery;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Values;
@@ -21,6 +19,8 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.api.v2.ImportRequest.ImportedAcknowledgement;
+import io.quorate.service.api.v2.ImportRequest.ImportedRecovery;
 import io.quorate.service.imports.ImportDraft.Kind;
 import io.quorate.service.imports.ImportDraft.Result;
 import java.time.Duration;

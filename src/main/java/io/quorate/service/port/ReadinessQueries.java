@@ -1,15 +1,15 @@
 package io.quorate.service.port;
 
-import io.quorate.api.v2.ReadinessDocument;
-import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.ReadinessDocument.UnmatchedFilterDocument;
-import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.nodes.NodesReport;
+import io.quorate.service.api.v2.ReadinessDocument;
+import io.quorate.service.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.service.api.v2.ReadinessDocument.UnmatchedFilterDocument;
+import io.quorate.service.api.v2.RecoveryExplanationDocument;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

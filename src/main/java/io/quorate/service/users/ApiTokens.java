@@ -1,6 +1,5 @@
 package io.quorate.service.users;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.consensus.statemachine.UserState;
@@ -13,6 +12,7 @@ import io.quorate.model.users.Role;
 import io.quorate.model.users.UserDirectory;
 import io.quorate.service.Changes;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.TokenUses;
 import java.time.Instant;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.quorate.app.cluster.Certificates;
+import io.quorate.app.cluster.Certificates.IssuedCertificate;
 import io.quorate.app.settings.HookSettingsMapper;
 import io.quorate.client.ClientTls;
-import io.quorate.cluster.Certificates;
-import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.hooks.HookPoint;

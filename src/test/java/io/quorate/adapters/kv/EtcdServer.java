@@ -2,8 +2,8 @@ package io.quorate.adapters.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cluster.Certificates.IssuedCertificate;
-import io.quorate.sandbox.FreePort;
+import io.quorate.app.cluster.Certificates.IssuedCertificate;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.cluster.Certificates;
+import io.quorate.app.cluster.Certificates.IssuedCertificate;
 import io.quorate.client.ClientTls;
-import io.quorate.cluster.Certificates;
-import io.quorate.cluster.Certificates.IssuedCertificate;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.control.route.publishing.external.KeyValueSettingsMapper;

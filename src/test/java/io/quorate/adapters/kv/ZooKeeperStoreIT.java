@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.kv.zookeeper.ZooKeeperStore;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.StallableLink;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.StallableLink;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;

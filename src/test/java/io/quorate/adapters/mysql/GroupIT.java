@@ -2,13 +2,13 @@ package io.quorate.adapters.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxException;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxException;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;

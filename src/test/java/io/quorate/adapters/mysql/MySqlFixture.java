@@ -4,11 +4,11 @@ import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withNameResolution
 import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withTimeLimits;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 
+import io.quorate.demo.sandbox.ClientAddress;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.sandbox.ClientAddress;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Assumptions;

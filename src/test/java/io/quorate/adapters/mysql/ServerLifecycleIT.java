@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
-import io.quorate.sandbox.ServiceManager;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.ServiceManager;
+import io.quorate.demo.sandbox.TestServers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

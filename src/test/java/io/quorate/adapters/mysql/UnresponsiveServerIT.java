@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure.Kind;
 import io.quorate.model.Secret;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;

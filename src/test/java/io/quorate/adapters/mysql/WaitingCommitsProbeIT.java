@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Instance;
-import io.quorate.sandbox.LosslessSemiSync;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.cluster.SmallDisk;
+import io.quorate.app.cluster.SmallDisk;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.WriteCheckResult;
 import io.quorate.model.WriteCheckResult.Result;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
 import java.io.RandomAccessFile;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -1,8 +1,8 @@
 package io.quorate.adapters.mysql;
 
 import io.quorate.config.keys.TopologyKeys;
+import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.model.ServerGrant;
-import io.quorate.sandbox.SandboxServer;
 
 /** Provides for the write probe on sandbox servers, as {@code quorate prepare} does. */
 public final class WriteProbeFixtures {

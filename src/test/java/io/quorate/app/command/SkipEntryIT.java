@@ -26,7 +26,7 @@ import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.KeyValueChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

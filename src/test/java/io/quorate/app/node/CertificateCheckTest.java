@@ -3,7 +3,7 @@ package io.quorate.app.node;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.Certificates;
+import io.quorate.app.cluster.Certificates;
 import io.quorate.config.ConfigFiles;
 import io.quorate.config.Configuration;
 import io.quorate.model.nodes.HealthProblem;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
 import io.quorate.consensus.statemachine.UserChange;
-import io.quorate.findings.TestFleet;
+import io.quorate.health.findings.TestFleet;
 import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
 import io.quorate.model.nodes.HealthProblem;

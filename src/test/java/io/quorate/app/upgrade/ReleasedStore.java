@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.TestServers;
 import io.quorate.http.SampleUsers;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
-import io.quorate.sandbox.TestServers;
 import io.quorate.service.users.PasswordHashes;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.quorate.app.workload;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.quorate.sandbox.ClientPrograms;
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ClientPrograms;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -2,7 +2,7 @@ package io.quorate.base.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cluster.Certificates;
+import io.quorate.app.cluster.Certificates;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

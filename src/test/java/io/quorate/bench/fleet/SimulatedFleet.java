@@ -1,7 +1,7 @@
 package io.quorate.bench.fleet;
 
+import io.quorate.demo.sandbox.FreePort;
 import io.quorate.model.InstanceKey;
-import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

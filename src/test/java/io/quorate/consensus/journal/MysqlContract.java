@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerSpec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

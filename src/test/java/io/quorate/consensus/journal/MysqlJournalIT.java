@@ -1,6 +1,6 @@
 package io.quorate.consensus.journal;
 
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 

@@ -8,7 +8,7 @@ import io.quorate.consensus.raft.actor.AkkaSettings;
 import io.quorate.consensus.raft.actor.RaftNode;
 import io.quorate.consensus.raft.actor.RaftNodeSettings;
 import io.quorate.consensus.raft.actor.RaftNodeSettingsFixtures;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.quorate.model.gtid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
-import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.Sandbox;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

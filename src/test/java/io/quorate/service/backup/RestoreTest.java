@@ -5,7 +5,6 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.v2.RestoreDocument;
 import io.quorate.consensus.raft.actor.RaftNode;
 import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.Change;
@@ -46,6 +45,7 @@ import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.RestoreDocument;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;

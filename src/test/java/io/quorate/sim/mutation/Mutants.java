@@ -144,13 +144,14 @@ public final class Mutants {
                     "A read-only primary is not reported",
                     Invariant.OUTAGE_REPORTED,
                     168,
-                    new Patch("findings/ServerRules", "readOnlyPrimary(instance).ifPresent(findings::add);", "")),
+                    new Patch(
+                            "health/findings/ServerRules", "readOnlyPrimary(instance).ifPresent(findings::add);", "")),
             new Mutant(
                     "The advice for blocked commits changes nothing",
                     Invariant.ADVICE,
                     25,
                     new Patch(
-                            "findings/DurabilityFindings",
+                            "health/findings/DurabilityFindings",
                             "\"onTooFewReplicas=continue\"",
                             "\"onTooFewReplicas=block\"")),
             new Mutant(

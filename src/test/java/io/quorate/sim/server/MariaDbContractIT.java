@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerDistribution;
 
 /** Runs the {@link ServerContract} tests against real MariaDB servers. */
 class MariaDbContractIT extends ServerContract {

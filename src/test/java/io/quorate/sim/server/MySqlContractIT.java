@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ServerDistribution;
 
 /** Runs {@link ServerContract} on MySQL 8.4, because the tests' 8.0 build has no semi-sync plugins. */
 class MySqlContractIT extends ServerContract {

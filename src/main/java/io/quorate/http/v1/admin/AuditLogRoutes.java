@@ -1,12 +1,12 @@
 package io.quorate.http.v1.admin;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.AuditJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.AuditRecord;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.AuditJson;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.quorate.http.v1.admin;
 
 import akka.http.javadsl.model.HttpHeader;
-import io.quorate.api.Json;
-import io.quorate.api.v1.HealthJson;
 import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.control.observe.readmodel.NodeFacts;
 import io.quorate.control.observe.readmodel.PublishingStatus;
@@ -11,6 +9,8 @@ import io.quorate.http.ApiResponse;
 import io.quorate.http.Caller;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.service.Members;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.HealthJson;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.quorate.http.v1.admin;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.ProbeMetricsJson;
-import io.quorate.api.v1.QueueMetricsJson;
 import io.quorate.control.observe.readmodel.ProbeConcurrency;
 import io.quorate.control.observe.readmodel.ProbeSample;
 import io.quorate.http.ApiRequest;
@@ -10,6 +7,9 @@ import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.ProbeMetricsJson;
+import io.quorate.service.api.v1.QueueMetricsJson;
 import io.quorate.service.port.Ports;
 import java.util.List;
 

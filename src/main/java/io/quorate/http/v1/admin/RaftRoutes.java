@@ -1,7 +1,5 @@
 package io.quorate.http.v1.admin;
 
-import io.quorate.api.Json;
-import io.quorate.api.RaftStatusJson;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
@@ -13,6 +11,8 @@ import io.quorate.service.Failures;
 import io.quorate.service.Members;
 import io.quorate.service.Membership;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.RaftStatusJson;
 import io.quorate.service.port.LocalMember;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.quorate.http.v1.admin;
 
-import io.quorate.api.Json;
 import io.quorate.consensus.statemachine.RegistrationChange.GenerateAccessToken;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.auth.AccessTokens;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.service.Changes;
+import io.quorate.service.api.Json;
 import java.util.concurrent.CompletionStage;
 
 /** Creates access tokens. In orchestrator, tokens can be created only from the command line. */

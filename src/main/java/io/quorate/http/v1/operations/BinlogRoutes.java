@@ -1,7 +1,5 @@
 package io.quorate.http.v1.operations;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
 import io.quorate.control.act.operations.query.LogQueries;
@@ -14,6 +12,8 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;

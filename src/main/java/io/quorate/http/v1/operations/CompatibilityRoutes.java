@@ -1,6 +1,5 @@
 package io.quorate.http.v1.operations;
 
-import io.quorate.api.v1.KeyJson;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
@@ -14,6 +13,7 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.service.api.v1.KeyJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

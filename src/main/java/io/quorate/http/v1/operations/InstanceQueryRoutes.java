@@ -1,8 +1,5 @@
 package io.quorate.http.v1.operations;
 
-import io.quorate.api.Json;
-import io.quorate.api.TopologyText;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
@@ -13,6 +10,9 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.TopologyText;
+import io.quorate.service.api.v1.KeyJson;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Map;

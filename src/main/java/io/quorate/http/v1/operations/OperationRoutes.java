@@ -1,8 +1,5 @@
 package io.quorate.http.v1.operations;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
-import io.quorate.api.v1.PreviewJson;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -31,6 +28,9 @@ import io.quorate.model.Observation;
 import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.service.Services;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
+import io.quorate.service.api.v1.PreviewJson;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
 import io.quorate.service.catalog.OperationKind.Command;

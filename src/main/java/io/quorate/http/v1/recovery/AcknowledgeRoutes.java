@@ -1,7 +1,5 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
@@ -10,6 +8,8 @@ import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.service.Acknowledgements;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import java.util.concurrent.CompletionStage;
 
 /** Acknowledges recoveries, so that they no longer block the next recovery. */

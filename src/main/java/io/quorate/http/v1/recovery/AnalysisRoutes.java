@@ -1,7 +1,5 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.DiagnosisJson;
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -12,6 +10,8 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.DiagnosisJson;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.Collection;

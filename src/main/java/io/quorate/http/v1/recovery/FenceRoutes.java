@@ -1,12 +1,12 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.api.v1.KeyJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Recoveries;
+import io.quorate.service.api.v1.KeyJson;
 import java.util.concurrent.CompletionStage;
 
 /** Releases the fence that keeps a server read-only after a failover. Repeating the request is harmless. */

@@ -1,8 +1,5 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.BlockedRecoveryJson;
-import io.quorate.api.v1.RecoveryJson;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
 import io.quorate.control.observe.readmodel.BlockedRecovery;
@@ -16,6 +13,9 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.BlockedRecoveryJson;
+import io.quorate.service.api.v1.RecoveryJson;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.time.Instant;

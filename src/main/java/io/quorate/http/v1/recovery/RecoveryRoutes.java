@@ -1,8 +1,6 @@
 package io.quorate.http.v1.recovery;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -12,6 +10,8 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Failures;
 import io.quorate.service.Recoveries;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.quorate.http.v1.recovery;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.PreviewJson;
-import io.quorate.api.v1.RecoveryJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
@@ -13,6 +10,9 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.service.Failures;
 import io.quorate.service.Recoveries;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.PreviewJson;
+import io.quorate.service.api.v1.RecoveryJson;
 import io.quorate.service.port.TakeoverCommands.Ended;
 import io.quorate.service.port.TakeoverCommands.Interrupted;
 import io.quorate.service.port.TakeoverCommands.Previewed;

@@ -1,8 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
-import io.quorate.api.v1.RegistrationJson;
 import io.quorate.consensus.statemachine.Registrations.HostAttribute;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
@@ -13,6 +10,9 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Clusters;
 import io.quorate.service.InstanceMetadata;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
+import io.quorate.service.api.v1.RegistrationJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

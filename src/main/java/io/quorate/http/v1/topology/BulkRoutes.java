@@ -1,8 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
-import io.quorate.api.v1.RegistrationJson;
 import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
@@ -10,6 +7,9 @@ import io.quorate.http.HttpSettings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
+import io.quorate.service.api.v1.RegistrationJson;
 import io.quorate.service.port.Ports;
 import java.time.Instant;
 import java.util.List;

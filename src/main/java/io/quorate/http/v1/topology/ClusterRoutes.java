@@ -1,9 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.TopologySnapshotText;
-import io.quorate.api.TopologyText;
-import io.quorate.api.v1.GoDuration;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ControlReplicas;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -20,6 +16,10 @@ import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
 import io.quorate.model.WallTime;
 import io.quorate.service.Clusters;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.TopologySnapshotText;
+import io.quorate.service.api.TopologyText;
+import io.quorate.service.api.v1.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

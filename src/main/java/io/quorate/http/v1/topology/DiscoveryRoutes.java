@@ -1,7 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
@@ -14,6 +12,8 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
 import io.quorate.service.Discovery;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

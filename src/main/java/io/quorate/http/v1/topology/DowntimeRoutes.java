@@ -1,9 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.Envelope;
-import io.quorate.api.v1.KeyJson;
-import io.quorate.api.v1.MaintenanceJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
@@ -17,6 +13,10 @@ import io.quorate.service.Downtimes;
 import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.Envelope;
+import io.quorate.service.api.v1.KeyJson;
+import io.quorate.service.api.v1.MaintenanceJson;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

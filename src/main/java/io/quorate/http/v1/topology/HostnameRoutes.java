@@ -1,7 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.OrchestratorPhrases;
@@ -10,6 +8,8 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.WallTime;
 import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import io.quorate.service.port.Ports;
 import java.time.Instant;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.http.ApiRequest;
@@ -15,6 +14,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerCondition;
 import io.quorate.model.ServerVersion;
+import io.quorate.service.api.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

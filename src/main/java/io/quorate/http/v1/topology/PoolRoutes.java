@@ -1,7 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.RegistrationJson;
 import io.quorate.consensus.statemachine.Registrations.Pool;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
@@ -14,6 +12,8 @@ import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.service.Pools;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.RegistrationJson;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;

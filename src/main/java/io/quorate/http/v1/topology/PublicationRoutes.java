@@ -1,13 +1,13 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.RegistrationJson;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.service.Publication;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.RegistrationJson;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

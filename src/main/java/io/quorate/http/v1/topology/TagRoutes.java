@@ -1,7 +1,5 @@
 package io.quorate.http.v1.topology;
 
-import io.quorate.api.Json;
-import io.quorate.api.v1.KeyJson;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -10,6 +8,8 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.TagSelector;
 import io.quorate.service.Tags;
+import io.quorate.service.api.Json;
+import io.quorate.service.api.v1.KeyJson;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,5 @@
 package io.quorate.http.v2.live;
 
-import io.quorate.api.v2.ApiTokenDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.LiveEndpoints;
@@ -9,6 +8,7 @@ import io.quorate.model.WallTime;
 import io.quorate.model.users.ApiToken;
 import io.quorate.model.users.Grant;
 import io.quorate.model.users.Identity;
+import io.quorate.service.api.v2.ApiTokenDocument;
 import io.quorate.service.users.ApiTokens;
 import java.util.List;
 import java.util.Optional;

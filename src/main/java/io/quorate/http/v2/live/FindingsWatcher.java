@@ -1,9 +1,9 @@
 package io.quorate.http.v2.live;
 
-import io.quorate.api.v2.FindingDocument;
-import io.quorate.api.v2.FindingsDocument.FindingsEvent;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
+import io.quorate.service.api.v2.FindingDocument;
+import io.quorate.service.api.v2.FindingsDocument.FindingsEvent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,6 @@
 package io.quorate.http.v2.live;
 
 import akka.http.javadsl.model.HttpMethods;
-import io.quorate.api.v2.DocumentCodec;
-import io.quorate.api.v2.FleetDocuments;
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.ProgressDocument;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -18,6 +14,10 @@ import io.quorate.http.v1.TopologyRenderer;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DocumentCodec;
+import io.quorate.service.api.v2.FleetDocuments;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.ProgressDocument;
 import io.quorate.service.port.Ports;
 import java.time.Instant;
 import java.util.List;

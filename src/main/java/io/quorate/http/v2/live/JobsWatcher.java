@@ -1,7 +1,7 @@
 package io.quorate.http.v2.live;
 
-import io.quorate.api.v2.JobDocument;
 import io.quorate.model.jobs.Job;
+import io.quorate.service.api.v2.JobDocument;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,5 @@
 package io.quorate.http.v2.live;
 
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.SessionDocument;
-import io.quorate.api.v2.SignInRequest;
 import io.quorate.http.Authentication;
 import io.quorate.http.Caller;
 import io.quorate.http.HttpSettings;
@@ -15,6 +12,9 @@ import io.quorate.model.Secret;
 import io.quorate.model.users.Identity;
 import io.quorate.model.users.NamedUser;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.SessionDocument;
+import io.quorate.service.api.v2.SignInRequest;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.util.List;

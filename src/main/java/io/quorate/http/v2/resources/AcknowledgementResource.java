@@ -1,14 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
-import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgedCount;
-import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.AcknowledgementsRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.RecoverySettings;
-import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -18,6 +13,11 @@ import io.quorate.service.Acknowledgements;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Recoveries;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AcknowledgedCount;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AcknowledgementRequest;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AcknowledgementsRequest;
+import io.quorate.service.api.v2.ChangeRequestDocuments.RecoverySettings;
+import io.quorate.service.api.v2.RecoveryDocument;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.AlertTestDocument;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
+import io.quorate.service.api.v2.AlertTestDocument;
 import io.quorate.service.port.AlertCommands;
 import java.util.List;
 

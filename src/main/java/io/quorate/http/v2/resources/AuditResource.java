@@ -1,6 +1,5 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.AuditDocument;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -10,6 +9,7 @@ import io.quorate.http.v2.Reply;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.AuditDocument;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.QueryDocuments.LoggedEventDocument;
-import io.quorate.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.query.LogQueries;
 import io.quorate.control.act.operations.query.LogQueries.Entry;
@@ -18,6 +16,8 @@ import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.QueryDocuments.LoggedEventDocument;
+import io.quorate.service.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;

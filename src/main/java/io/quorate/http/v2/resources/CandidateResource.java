@@ -1,16 +1,10 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.CandidateDocument;
-import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.MiscDocuments.BestCandidate;
-import io.quorate.api.v2.MiscDocuments.ExecutedPosition;
-import io.quorate.api.v2.OperationDocument.ServerReason;
 import io.quorate.control.act.operations.plan.move.Candidates;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ControlReplicas;
@@ -25,6 +19,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
+import io.quorate.service.api.v2.ChangeRequestDocuments.CandidateDocument;
+import io.quorate.service.api.v2.InstanceDocument;
+import io.quorate.service.api.v2.MiscDocuments.BestCandidate;
+import io.quorate.service.api.v2.MiscDocuments.ExecutedPosition;
+import io.quorate.service.api.v2.OperationDocument.ServerReason;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.time.Instant;

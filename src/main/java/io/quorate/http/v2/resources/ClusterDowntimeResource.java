@@ -1,11 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.DowntimeRequest;
-import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
 import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -16,6 +14,8 @@ import io.quorate.http.v2.RequestFields;
 import io.quorate.service.Downtimes;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DowntimeRequest;
+import io.quorate.service.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,15 +1,8 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_RECORDED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.NOT_RECORDED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.TopologyText;
-import io.quorate.api.v2.ClusterDocument;
-import io.quorate.api.v2.DiagnosisDocument;
-import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.QueryDocuments.DiagnosisChange;
-import io.quorate.api.v2.QueryDocuments.RecoveryFilters;
-import io.quorate.api.v2.TopologyDocument;
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
@@ -24,6 +17,13 @@ import io.quorate.model.WallTime;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.TopologyText;
+import io.quorate.service.api.v2.ClusterDocument;
+import io.quorate.service.api.v2.DiagnosisDocument;
+import io.quorate.service.api.v2.InstanceDocument;
+import io.quorate.service.api.v2.QueryDocuments.DiagnosisChange;
+import io.quorate.service.api.v2.QueryDocuments.RecoveryFilters;
+import io.quorate.service.api.v2.TopologyDocument;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;

@@ -1,16 +1,16 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.DeclarationDocuments.DeclarationExport;
-import io.quorate.api.v2.DeclarationDocuments.DeclarationReport;
-import io.quorate.api.v2.DeclarationDocuments.DeclarationRequest;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.RequestFields;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclarationExport;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclarationReport;
+import io.quorate.service.api.v2.DeclarationDocuments.DeclarationRequest;
 import io.quorate.service.declaration.Declarations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,11 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.IGNORED_BY_FILTER;
-import static io.quorate.api.v2.ProblemCode.SERVER_UNREACHABLE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.IGNORED_BY_FILTER;
+import static io.quorate.service.api.v2.ProblemCode.SERVER_UNREACHABLE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ChangeRequestDocuments.DiscoveryRequest;
-import io.quorate.api.v2.DiscoveredServerDocument;
-import io.quorate.api.v2.InstanceDocument;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
@@ -18,6 +15,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.service.Discovery;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.ChangeRequestDocuments.DiscoveryRequest;
+import io.quorate.service.api.v2.DiscoveredServerDocument;
+import io.quorate.service.api.v2.InstanceDocument;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,5 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.FenceDocument;
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -9,6 +7,8 @@ import io.quorate.http.v2.Reply;
 import io.quorate.model.ServerStatus;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Recoveries;
+import io.quorate.service.api.v2.FenceDocument;
+import io.quorate.service.api.v2.ProblemCode;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

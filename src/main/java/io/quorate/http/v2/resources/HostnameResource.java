@@ -1,15 +1,15 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ResolvedHost;
-import io.quorate.api.v2.ResolvedHost.Reachability;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.Failures;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.ResolvedHost;
+import io.quorate.service.api.v2.ResolvedHost.Reachability;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,5 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.ImportReport;
-import io.quorate.api.v2.ImportRequest;
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -10,6 +7,9 @@ import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
+import io.quorate.service.api.v2.ImportReport;
+import io.quorate.service.api.v2.ImportRequest;
+import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.imports.ImportPlan;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.DowntimeRequest;
-import io.quorate.api.v2.ServerMetadataDocument.DowntimeDocument;
-import io.quorate.api.v2.ServerMetadataDocument.MaintenanceDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -17,6 +14,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.service.Downtimes;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DowntimeRequest;
+import io.quorate.service.api.v2.ServerMetadataDocument.DowntimeDocument;
+import io.quorate.service.api.v2.ServerMetadataDocument.MaintenanceDocument;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

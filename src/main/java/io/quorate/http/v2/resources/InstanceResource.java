@@ -1,11 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.CopyDocument;
-import io.quorate.api.v2.InstanceDocument;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
@@ -16,6 +14,8 @@ import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.CopyDocument;
+import io.quorate.service.api.v2.InstanceDocument;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,14 +1,11 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_JOB;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_JOB;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.JobDocument;
-import io.quorate.api.v2.JobPlanDocument;
-import io.quorate.api.v2.JobRequestDocument;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -25,6 +22,9 @@ import io.quorate.service.ClusterSelector;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Jobs;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.JobDocument;
+import io.quorate.service.api.v2.JobPlanDocument;
+import io.quorate.service.api.v2.JobRequestDocument;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,16 +1,10 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.AdvertisedHostRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.AliasDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.AliasRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.CandidateDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.CandidateRequest;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.v2.Call;
@@ -23,6 +17,12 @@ import io.quorate.service.Clusters;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AdvertisedHostDocument;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AdvertisedHostRequest;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AliasDocument;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AliasRequest;
+import io.quorate.service.api.v2.ChangeRequestDocuments.CandidateDocument;
+import io.quorate.service.api.v2.ChangeRequestDocuments.CandidateRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.NodeDocument;
-import io.quorate.api.v2.QueryDocuments.ProbeDocument;
 import io.quorate.control.observe.readmodel.ProbeSample;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -9,6 +7,8 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.QueryParameter;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.NodeDocument;
+import io.quorate.service.api.v2.QueryDocuments.ProbeDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
 

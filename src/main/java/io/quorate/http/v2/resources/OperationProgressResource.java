@@ -1,10 +1,10 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.OperationProgressDocument;
-import io.quorate.api.v2.OperationProgressDocument.FinishedStep;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
+import io.quorate.service.api.v2.OperationProgressDocument;
+import io.quorate.service.api.v2.OperationProgressDocument.FinishedStep;
 import io.quorate.service.port.OperationCommands;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,12 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.INTERNAL_ERROR;
-import static io.quorate.api.v2.ProblemCode.NOT_DONE;
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.INTERNAL_ERROR;
+import static io.quorate.service.api.v2.ProblemCode.NOT_DONE;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.OperationDocument;
-import io.quorate.api.v2.OperationDocument.OperationRequest;
-import io.quorate.api.v2.OperationDocument.OutcomeDocument;
-import io.quorate.api.v2.OperationDocument.PlanDocument;
-import io.quorate.api.v2.OperationDocument.ServerReason;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationReport.RunResult;
@@ -24,6 +19,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
+import io.quorate.service.api.v2.OperationDocument;
+import io.quorate.service.api.v2.OperationDocument.OperationRequest;
+import io.quorate.service.api.v2.OperationDocument.OutcomeDocument;
+import io.quorate.service.api.v2.OperationDocument.PlanDocument;
+import io.quorate.service.api.v2.OperationDocument.ServerReason;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
 import java.util.List;

@@ -1,11 +1,8 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.PolicyDocument;
-import io.quorate.api.v2.PolicyDocument.PolicyChange;
-import io.quorate.api.v2.PolicyDocument.PolicyRequest;
 import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -14,6 +11,9 @@ import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.Clusters;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.PolicyDocument;
+import io.quorate.service.api.v2.PolicyDocument.PolicyChange;
+import io.quorate.service.api.v2.PolicyDocument.PolicyRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

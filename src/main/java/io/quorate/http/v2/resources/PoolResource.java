@@ -1,11 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.PoolDocument;
-import io.quorate.api.v2.PoolDocument.PoolRequest;
 import io.quorate.consensus.statemachine.Registrations.Pool;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -18,6 +16,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Pools;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.PoolDocument;
+import io.quorate.service.api.v2.PoolDocument.PoolRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

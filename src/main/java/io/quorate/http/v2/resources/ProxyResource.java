@@ -1,7 +1,5 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.ProxyDocument;
 import io.quorate.control.observe.readmodel.ProxyStatuses;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -9,6 +7,8 @@ import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.proxies.ProxyStatus;
 import io.quorate.service.FleetLookup;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.ProxyDocument;
 import java.util.List;
 
 /** The state of the proxies that Quorate controls. */

@@ -1,16 +1,16 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.MiscDocuments.Published;
-import io.quorate.api.v2.MiscDocuments.PublishedPair;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Publication;
+import io.quorate.service.api.v2.MiscDocuments.Published;
+import io.quorate.service.api.v2.MiscDocuments.PublishedPair;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;

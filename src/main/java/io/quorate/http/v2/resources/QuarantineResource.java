@@ -1,11 +1,9 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ErrantTransactionDocument;
-import io.quorate.api.v2.QuarantinedDocument;
 import io.quorate.control.act.operations.query.ServerQueries.ScriptPage;
 import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.http.v2.Call;
@@ -19,6 +17,8 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ErrantTransactionDocument;
+import io.quorate.service.api.v2.QuarantinedDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,7 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.FindingsDocument;
-import io.quorate.api.v2.NodesDocument;
-import io.quorate.api.v2.PendingFailoverDocument;
-import io.quorate.api.v2.ReadinessDocument;
-import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.ReadinessDocument.UnmatchedFilterDocument;
-import io.quorate.api.v2.RecoveryExplanationDocument;
-import io.quorate.api.v2.VotesDocument;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.http.v2.Call;
@@ -21,6 +13,14 @@ import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingsReport;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.FindingsDocument;
+import io.quorate.service.api.v2.NodesDocument;
+import io.quorate.service.api.v2.PendingFailoverDocument;
+import io.quorate.service.api.v2.ReadinessDocument;
+import io.quorate.service.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.service.api.v2.ReadinessDocument.UnmatchedFilterDocument;
+import io.quorate.service.api.v2.RecoveryExplanationDocument;
+import io.quorate.service.api.v2.VotesDocument;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import java.util.List;

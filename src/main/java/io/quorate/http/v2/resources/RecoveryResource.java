@@ -1,17 +1,11 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_RECOVERED;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_DETECTION;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_RECOVERED;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_DETECTION;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_RECOVERY;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ChangeRequestDocuments.RecoveryRequest;
-import io.quorate.api.v2.ChangeRequestDocuments.RecoveryResponse;
-import io.quorate.api.v2.RecoveryDocument;
-import io.quorate.api.v2.RecoveryDocument.BlockedDocument;
-import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
-import io.quorate.api.v2.RecoveryDocument.StepDocument;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.observe.readmodel.BlockedRecovery;
 import io.quorate.control.observe.readmodel.ClusterRecoveries;
@@ -29,6 +23,12 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Recoveries;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ChangeRequestDocuments.RecoveryRequest;
+import io.quorate.service.api.v2.ChangeRequestDocuments.RecoveryResponse;
+import io.quorate.service.api.v2.RecoveryDocument;
+import io.quorate.service.api.v2.RecoveryDocument.BlockedDocument;
+import io.quorate.service.api.v2.RecoveryDocument.DetectionDocument;
+import io.quorate.service.api.v2.RecoveryDocument.StepDocument;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

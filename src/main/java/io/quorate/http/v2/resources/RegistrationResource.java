@@ -1,16 +1,10 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.MiscDocuments.AccessTokenDocument;
-import io.quorate.api.v2.MiscDocuments.AccessTokenRequest;
-import io.quorate.api.v2.MiscDocuments.DomainInstance;
-import io.quorate.api.v2.MiscDocuments.HostAttributeDocument;
-import io.quorate.api.v2.MiscDocuments.HostAttributeRequest;
-import io.quorate.api.v2.MiscDocuments.TopologySnapshotDocument;
 import io.quorate.consensus.statemachine.RegistrationChange.GenerateAccessToken;
 import io.quorate.consensus.statemachine.Registrations.HostAttribute;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -24,6 +18,12 @@ import io.quorate.http.v2.RequestFields;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
+import io.quorate.service.api.v2.MiscDocuments.AccessTokenDocument;
+import io.quorate.service.api.v2.MiscDocuments.AccessTokenRequest;
+import io.quorate.service.api.v2.MiscDocuments.DomainInstance;
+import io.quorate.service.api.v2.MiscDocuments.HostAttributeDocument;
+import io.quorate.service.api.v2.MiscDocuments.HostAttributeRequest;
+import io.quorate.service.api.v2.MiscDocuments.TopologySnapshotDocument;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

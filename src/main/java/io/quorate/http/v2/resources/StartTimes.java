@@ -1,7 +1,7 @@
 package io.quorate.http.v2.resources;
 
-import io.quorate.api.v2.ProblemCode;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.ProblemCode;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;

@@ -1,11 +1,8 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_SET;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.ChangeRequestDocuments.AffectedServers;
-import io.quorate.api.v2.ChangeRequestDocuments.TagDocument;
-import io.quorate.api.v2.ChangeRequestDocuments.TagRequest;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -16,6 +13,9 @@ import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.TagSelector;
 import io.quorate.service.Tags;
+import io.quorate.service.api.v2.ChangeRequestDocuments.AffectedServers;
+import io.quorate.service.api.v2.ChangeRequestDocuments.TagDocument;
+import io.quorate.service.api.v2.ChangeRequestDocuments.TagRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

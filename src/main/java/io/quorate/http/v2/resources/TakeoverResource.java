@@ -1,17 +1,12 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.NOT_RECOVERED;
-import static io.quorate.api.v2.ProblemCode.NO_LEADER;
-import static io.quorate.api.v2.ProblemCode.REFUSED;
-import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
-import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+import static io.quorate.service.api.v2.ProblemCode.NOT_RECOVERED;
+import static io.quorate.service.api.v2.ProblemCode.NO_LEADER;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED;
+import static io.quorate.service.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.OperationDocument.PlanDocument;
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.api.v2.TakeoverDocument;
-import io.quorate.api.v2.TakeoverDocument.FailoverRequest;
-import io.quorate.api.v2.TakeoverDocument.TakeoverRequest;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -21,6 +16,11 @@ import io.quorate.http.v2.Reply;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Recoveries;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.OperationDocument.PlanDocument;
+import io.quorate.service.api.v2.ProblemCode;
+import io.quorate.service.api.v2.TakeoverDocument;
+import io.quorate.service.api.v2.TakeoverDocument.FailoverRequest;
+import io.quorate.service.api.v2.TakeoverDocument.TakeoverRequest;
 import io.quorate.service.port.TakeoverCommands.Ended;
 import io.quorate.service.port.TakeoverCommands.Interrupted;
 import io.quorate.service.port.TakeoverCommands.Previewed;

@@ -1,13 +1,13 @@
 package io.quorate.http.v2.resources;
 
-import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
-import io.quorate.api.v2.LagHistoryDocument;
-import io.quorate.api.v2.TimelineDocument;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.control.observe.readmodel.NameLookup;
+import io.quorate.health.timeline.Timeline;
+import io.quorate.health.timeline.TimelineCache;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -19,8 +19,8 @@ import io.quorate.model.TimelineEntry.Position;
 import io.quorate.model.WallTime;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
-import io.quorate.timeline.Timeline;
-import io.quorate.timeline.TimelineCache;
+import io.quorate.service.api.v2.LagHistoryDocument;
+import io.quorate.service.api.v2.TimelineDocument;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;

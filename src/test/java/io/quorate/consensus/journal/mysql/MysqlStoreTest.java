@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.consensus.journal.store.JournalException;
 import io.quorate.consensus.journal.store.StoreSettings;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

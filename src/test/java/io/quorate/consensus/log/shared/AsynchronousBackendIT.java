@@ -4,11 +4,11 @@ import static io.quorate.consensus.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.KeyValues;
-import io.quorate.sandbox.ChannelSpec;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.quorate.consensus.log.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.log.ReplicatedLogContract;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,10 +3,10 @@ package io.quorate.consensus.log.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static io.quorate.consensus.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.journal.store.Session;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.quorate.consensus.log.shared;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.log.ReplicatedLogContract;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.sandbox.TestServers;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
 
 /** Runs the {@link ReplicatedLogContract} tests on a follower, so that they also cover forwarding to the leader. */
 class SharedLogContractIT extends ReplicatedLogContract {

@@ -12,7 +12,7 @@ import io.quorate.consensus.raft.actor.transport.Payload;
 import io.quorate.consensus.raft.actor.transport.RaftTransport;
 import io.quorate.consensus.raft.actor.transport.WireMessage;
 import io.quorate.consensus.raft.core.membership.Incarnation;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

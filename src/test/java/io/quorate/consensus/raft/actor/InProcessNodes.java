@@ -9,7 +9,7 @@ import akka.cluster.typed.Cluster;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.consensus.raft.actor.transport.ArteryTransport;
 import io.quorate.consensus.raft.core.RaftSettings;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.quorate.consensus.raft.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -9,7 +9,7 @@ import io.quorate.consensus.raft.core.membership.Member;
 import io.quorate.consensus.raft.core.membership.MembershipChange;
 import io.quorate.consensus.raft.core.membership.NodeId;
 import io.quorate.consensus.raft.core.membership.Suffrage;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.quorate.consensus.raft.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cluster.Certificates;
+import io.quorate.app.cluster.Certificates;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

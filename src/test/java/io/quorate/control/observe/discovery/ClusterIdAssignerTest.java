@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.base.concurrent.Mailbox;
 import io.quorate.base.concurrent.Scheduler;
 import io.quorate.base.concurrent.ThreadTasks;
-import io.quorate.findings.TestFleet;
+import io.quorate.health.findings.TestFleet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

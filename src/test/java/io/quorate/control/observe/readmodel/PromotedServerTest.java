@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.FleetChange;
-import io.quorate.metrics.ClusterMetrics;
+import io.quorate.health.metrics.ClusterMetrics;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import java.time.Duration;

@@ -10,7 +10,7 @@
  *   <li>{@code relocation}: moving the replicas of a failed intermediate source or group member
  *   <li>{@code adjustment}: correcting the settings of a reachable primary
  *   <li>{@code retry}: repointing blocked and pending replicas
- *   <li>{@code readiness}: predicting a recovery
+ *   <li>{@code health.readiness}: predicting a recovery
  * </ul>
  *
  * <p>Planners do no I/O, read no clock and record nothing. They check all constraints before the first step.

@@ -5,7 +5,7 @@ import static io.quorate.consensus.raft.actor.transport.FaultyTcpProxy.MESSAGE_S
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.MemberStatus;
-import io.quorate.cluster.Certificates;
+import io.quorate.app.cluster.Certificates;
 import io.quorate.consensus.raft.actor.RaftNodeSettings;
 import io.quorate.consensus.raft.actor.RaftNodeSettingsFixtures;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.quorate.consensus.raft.core.log.Bytes;
 import io.quorate.consensus.raft.core.log.RequestId;
 import io.quorate.consensus.raft.core.membership.Incarnation;
 import io.quorate.consensus.raft.core.membership.NodeId;
-import io.quorate.sandbox.FreePort;
+import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

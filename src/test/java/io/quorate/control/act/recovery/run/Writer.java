@@ -1,6 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

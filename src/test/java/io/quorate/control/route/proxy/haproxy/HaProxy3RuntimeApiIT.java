@@ -2,7 +2,7 @@ package io.quorate.control.route.proxy.haproxy;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.sandbox.SandboxFolders;
+import io.quorate.demo.sandbox.SandboxFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
+import io.quorate.demo.sandbox.FreePort;
+import io.quorate.demo.sandbox.SandboxHaProxy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.SandboxHaProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

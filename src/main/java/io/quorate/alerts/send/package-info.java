@@ -1,5 +1,0 @@
-/** Formats notifications for each type of receiver, and sends them. Every call that sends blocks. */
-@NullMarked
-package io.quorate.alerts.send;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Computes the findings that the web UI, the client, JMX, the metrics and the alerts show. The classes named
- * {@code *Rules} are pure functions. {@link io.quorate.findings.LiveFindings} feeds them from the read model.
- */
-@NullMarked
-package io.quorate.findings;
-
-import org.jspecify.annotations.NullMarked;

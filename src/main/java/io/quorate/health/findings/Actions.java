@@ -1,0 +1,123 @@
+package io.quorate.health.findings;
+
+import io.quorate.base.text.ShellWord;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingAction.Kind;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Builds the actions that several rules suggest. */
+final class Actions {
+
+    static final FindingAction SHOW_NODES =
+            instruction(Kind.SHOW_NODES, "Check that the nodes are running and can reach each other.");
+
+    static final FindingAction ENABLE_RECOVERIES =
+            command(Kind.ENABLE_RECOVERIES, "Enable automatic recoveries.", "enable-global-recoveries");
+
+    private Actions() {}
+
+    static FindingAction instruction(Kind kind, String description) {
+        return new FindingAction(kind, description, Optional.empty(), Optional.empty());
+    }
+
+    /** @param words the command of {@code quorate-client} and its arguments, which are quoted for a shell */
+    static FindingAction command(Kind kind, String description, Object... words) {
+        String line = Stream.of(words)
+                .map(word -> word instanceof Option option ? option.name() : ShellWord.of(word))
+                .collect(Collectors.joining(" ", "quorate-client ", ""));
+        return new FindingAction(kind, description, Optional.of(line), Optional.empty());
+    }
+
+    private record Option(String name) {}
+
+    static FindingAction showServer(String description) {
+        return instruction(Kind.SHOW_SERVER, description);
+    }
+
+    static FindingAction explain(ClusterView cluster) {
+        return command(Kind.SHOW_READINESS, FindingAction.EXPLAIN, "why", argument(cluster));
+    }
+
+    static FindingAction showReadiness(ClusterView cluster) {
+        return command(Kind.SHOW_READINESS, "Review the failover checks.", "readiness", argument(cluster));
+    }
+
+    static FindingAction followRecovery(RecoveryRecord recovery) {
+        return command(Kind.NONE, "Wait for the recovery to end.", "recovery-steps", recovery.id());
+    }
+
+    static FindingAction acknowledge(RecoveryRecord recovery) {
+        return command(
+                Kind.ACKNOWLEDGE,
+                "Review recovery " + recovery.id() + ", then acknowledge it.",
+                "ack-recovery",
+                recovery.id(),
+                new Option("--reason"),
+                "reviewed");
+    }
+
+    static FindingAction endDowntime(ClusterView cluster, Member server, Instant now) {
+        return server.annotations().clusterDowntimeAt(now).isPresent()
+                ? command(Kind.END_DOWNTIME, "End the cluster's downtime.", "end-cluster-downtime", argument(cluster))
+                : command(Kind.END_DOWNTIME, "End the downtime of " + server.key() + ".", "end-downtime", server.key());
+    }
+
+    static FindingAction setPolicy(ClusterView cluster, String description, String assignment) {
+        return command(Kind.SHOW_READINESS, description, "policy", argument(cluster), "set", new Option(assignment));
+    }
+
+    static FindingAction recoverAcceptingLoss(InstanceKey primary, InstanceKey successor) {
+        return command(
+                Kind.SHOW_READINESS,
+                "Bring " + primary
+                        + " or the missing replicas back. Or name the successor, which can lose acknowledged commits.",
+                "recover",
+                primary,
+                new Option("--to"),
+                successor);
+    }
+
+    static FindingAction replacePrimaryThatLostData(ClusterView cluster) {
+        return command(
+                Kind.SHOW_READINESS,
+                "Do not make the server writable. Fail over to keep the lost transactions, or rebuild the replicas that have them.",
+                "force-master-failover",
+                argument(cluster));
+    }
+
+    static FindingAction startReplica(InstanceKey replica) {
+        return command(
+                Kind.START_REPLICATION,
+                "Start replication on " + replica + ", unless it was stopped on purpose.",
+                "start-replica",
+                replica);
+    }
+
+    /** For a finding about the replica's source, whose button in the web UI would act on the source. */
+    static FindingAction startReplicaOfSubject(Member replica) {
+        FindingAction start = startReplica(replica.key());
+        return new FindingAction(Kind.NONE, start.description(), start.command(), Optional.empty());
+    }
+
+    static FindingAction setReadOnly(InstanceKey server) {
+        return command(Kind.SET_READ_ONLY, "Make " + server + " read-only.", "set-read-only", server);
+    }
+
+    /** Returns a copy that also announces the failover that the action starts. */
+    static FindingAction startingFailover(FindingAction action, FindingAction.Failover failover) {
+        String description = action.description().replaceFirst("\\.$", ", which starts the failover.");
+        return new FindingAction(action.kind(), description, action.command(), Optional.of(failover));
+    }
+
+    /** An alias can hold any text, so only a plain alias is used as an argument. */
+    private static String argument(ClusterView cluster) {
+        return ShellWord.isPlain(cluster.alias()) ? cluster.alias() : cluster.name();
+    }
+}

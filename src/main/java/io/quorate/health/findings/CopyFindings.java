@@ -1,0 +1,66 @@
+package io.quorate.health.findings;
+
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.findings.FindingCode;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The findings for a server that {@code add-replica} or {@code rebuild} is overwriting, or has failed to overwrite. */
+final class CopyFindings {
+
+    /** A running copy causes or resolves these. A new server is the primary of a cluster of its own. */
+    private static final Set<FindingCode> EXPECTED_DURING_COPY = EnumSet.of(
+            FindingCode.PRIMARY_UNREACHABLE,
+            FindingCode.FAILOVER_BLOCKED,
+            FindingCode.SERVER_UNREACHABLE,
+            FindingCode.REPLICATION_STOPPED,
+            FindingCode.SERVER_LEFT_BEHIND,
+            FindingCode.SERVER_REPLACED,
+            FindingCode.ERRANT_TRANSACTIONS);
+
+    private CopyFindings() {}
+
+    /** Adds the cluster's copies to its findings, in place of the findings that a running copy explains. */
+    static void addTo(List<DraftFinding> findings, ClusterFacts facts) {
+        Stream.concat(
+                        facts.topology().members().stream().filter(server -> !facts.isLeftBehind(server.key())),
+                        facts.leftBehind().stream().map(server -> server.member()))
+                .forEach(server -> PendingCopy.inTags(server.annotations().tags())
+                        .ifPresent(copy -> add(findings, facts, server, copy)));
+    }
+
+    private static void add(List<DraftFinding> findings, ClusterFacts facts, Member server, PendingCopy copy) {
+        InstanceKey key = server.key();
+        DraftFinding finding;
+        if (copy.phase() == Phase.FAILED) {
+            finding = facts.finding(
+                    FindingCode.COPY_FAILED,
+                    server,
+                    copy.describe(key),
+                    Actions.showServer("Read the error in the tag " + PendingCopy.TAG + ", fix its cause, and rebuild"
+                            + " the server."));
+        } else {
+            // Without the operation's lock, the copy may be waiting for an operator to solve the other findings.
+            if (server.annotations().isInMaintenanceAt(facts.now())
+                    && facts.topology().replicasOf(key).isEmpty()) {
+                findings.removeIf(other ->
+                        other.server().equals(Optional.of(key)) && EXPECTED_DURING_COPY.contains(other.code()));
+                if (facts.cluster().size() == 1) {
+                    findings.removeIf(other -> other.code() == FindingCode.FAILOVER_NOT_READY);
+                }
+            }
+            finding = facts.finding(
+                    FindingCode.COPY_RUNNING,
+                    server,
+                    copy.describe(key),
+                    Actions.showServer("Wait for the copy. If it makes no progress, check the server and its source."));
+        }
+        findings.add(finding.withSince(Optional.of(copy.request().startedAt())));
+    }
+}

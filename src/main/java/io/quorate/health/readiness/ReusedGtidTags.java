@@ -1,0 +1,92 @@
+package io.quorate.health.readiness;
+
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.diagnose.analysis.Diagnosis;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tags the servers affected when a primary has lost transactions and reused their GTIDs ({@link LostTransactions}).
+ * Tags are needed because the evidence does not survive a restart of the Quorate node or of the server.
+ */
+final class ReusedGtidTags {
+
+    private ReusedGtidTags() {}
+
+    static List<MetadataChange> changes(FleetView fleet) {
+        List<MetadataChange> changes = new ArrayList<>();
+        RecoveryHistory history = fleet.state().recoveries();
+        for (ClusterView cluster : fleet.clusters()) {
+            for (Diagnosis diagnosis : cluster.diagnoses()) {
+                addChanges(diagnosis, changes);
+            }
+            for (Member member : cluster.topology().members()) {
+                if (LostTransactions.isTaggedWithReusedGtids(member) && isObsolete(member, cluster, history)) {
+                    changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
+                }
+            }
+        }
+        for (ServerStatus status : history.serverStatuses().all()) {
+            if (status.isFenced()) {
+                fleet.member(status.key())
+                        .filter(member ->
+                                member.isLastCheckValid() && !LostTransactions.isTaggedWithReusedGtids(member))
+                        .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
+                        .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
+            }
+        }
+        return changes;
+    }
+
+    private static void addChanges(Diagnosis diagnosis, List<MetadataChange> changes) {
+        Member member = diagnosis.facts().member();
+        if (diagnosis.facts().hasDiverged()) {
+            changes.add(new MetadataChange.PutTag(
+                    member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
+        }
+        if (!LostTransactions.isTaggedWithReusedGtids(member)) {
+            diagnosis
+                    .facts()
+                    .reusedGtids()
+                    .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
+        }
+    }
+
+    private static Optional<GtidSet> gtidsReusedByFencedServer(
+            Member fencedServer, ServerStatus status, FleetView fleet) {
+        return fleet.member(status.primary())
+                .flatMap(Member::instance)
+                .flatMap(successor -> LostTransactions.gtidsReusedByFormerPrimary(
+                        fencedServer, successor, fleet.state().recoveries().failoverStart(status)));
+    }
+
+    /**
+     * Whether the tag no longer applies: the server has been rebuilt as a replica, or has stayed the primary and its
+     * replicas replicate from it again.
+     */
+    private static boolean isObsolete(Member server, ClusterView cluster, RecoveryHistory history) {
+        boolean hasReplicatingReplicas =
+                cluster.topology().replicasOf(server.key()).stream().anyMatch(Member::isReplicating)
+                        && cluster.diagnoses().stream()
+                                .noneMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        return server.isLastCheckValid()
+                && !history.serverStatuses().isFenced(server.key())
+                && history.running().isEmpty()
+                && (hasReplicatingReplicas || (server.isReplicating() && !server.isCoPrimary()));
+    }
+
+    private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {
+        return new MetadataChange.PutTag(server, LostTransactions.REUSED_TAG, reusedGtids.toLine());
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.setup.prepare;
+
+import io.quorate.adapters.mysql.Accounts.Account;
+import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution;
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.connection.ConnectionFactory;
+import io.quorate.adapters.mysql.connection.ServerConnection;
+import io.quorate.adapters.mysql.connection.TlsContext;
+import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
+import io.quorate.adapters.mysql.resolve.NameService;
+import io.quorate.adapters.mysql.resolve.SystemNameService;
+import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The administrator's connection to each server. A lost connection is not reopened, because it holds session state. */
+final class AdminSessions implements AutoCloseable {
+
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+    private final MySqlSettings settings;
+    private final Account administrator;
+    private final NameService nameService = new SystemNameService();
+    private final Map<InstanceKey, ServerConnection> connections = new LinkedHashMap<>();
+    private final ServerGateways gateways;
+
+    /** @param settings for TLS, timeouts and the local address */
+    AdminSessions(MySqlSettings settings, Account administrator) {
+        this.settings = settings.with(MySqlSettings.Options.DEFAULT);
+        this.administrator = administrator;
+        NameResolution names = settings.nameResolution();
+        // The configured queries must not run with the administrator's privileges.
+        MySqlSettings plain = new MySqlSettings(
+                administrator.user(),
+                administrator.password(),
+                settings.limits(),
+                settings.tls(),
+                MySqlSettings.Probing.DEFAULT,
+                new NameResolution(
+                        NameResolution.ResolveMethod.NONE,
+                        OwnNameSource.AS_CONNECTED,
+                        Optional.empty(),
+                        names.expiry(),
+                        names.dnsTimeout(),
+                        names.defaultPort()),
+                settings.bindAddress(),
+                MySqlSettings.Options.DEFAULT);
+        this.gateways = new JdbcServerGateways(
+                plain, key -> List.of(administrator), Map::of, nameService, InstantSource.system());
+    }
+
+    /** A node's access to the server, on a new connection of the administrator. The caller closes it. */
+    ServerGateway newGateway(InstanceKey key) {
+        return gateways.withTimeout(key, READ_TIMEOUT);
+    }
+
+    /** Returns why the server cannot be used; empty on success. */
+    Optional<String> open(InstanceKey key) {
+        try {
+            ServerConnection connection = connect(key, administrator);
+            connections.put(key, connection);
+            // A statement that waits for a metadata lock makes the application's statements queue behind it.
+            connection.query("SET SESSION lock_wait_timeout = 1");
+            return Row.firstOf(connection.query("SELECT GET_LOCK('quorate prepare', 1)"))
+                            .equals(Optional.of("1"))
+                    ? Optional.empty()
+                    : Optional.of(key + " is named twice, or another quorate prepare is working on it");
+        } catch (SQLException | IOException e) {
+            if (e instanceof SQLException error && SqlErrors.isAccessDenied(error)) {
+                return Optional.of(key + " refused the administrator's login: " + error.getMessage()
+                        + ". Check --admin-user and the password, and that the account may log in from this host");
+            }
+            return Optional.of(describe(key, e));
+        }
+    }
+
+    private static String describe(InstanceKey key, Exception error) {
+        return SqlErrors.toServerException(key, error, /* isPartial= */ false)
+                .failure()
+                .message();
+    }
+
+    Session to(InstanceKey key) {
+        return Objects.requireNonNull(connections.get(key));
+    }
+
+    /** Exactly one of the two is not empty. */
+    record Login(String currentUser, String refusal) {}
+
+    Login tryLogin(InstanceKey key, Account account) throws SQLException, IOException {
+        ServerConnection connection;
+        try {
+            connection = connect(key, account);
+        } catch (SQLException e) {
+            if (e.getErrorCode() <= 0 || SqlErrors.isTemporary(e)) {
+                throw e;
+            }
+            return new Login("", String.valueOf(e.getMessage()));
+        }
+        try {
+            return new Login(
+                    Row.firstOf(connection.query("SELECT CURRENT_USER()")).orElseThrow(), "");
+        } finally {
+            connection.close();
+        }
+    }
+
+    private ServerConnection connect(InstanceKey key, Account account) throws SQLException, IOException {
+        return new ConnectionFactory(settings, server -> List.of(account), nameService, new TlsContext(settings.tls()))
+                .open(key, READ_TIMEOUT, CallDeadline.in(LOGIN_TIMEOUT), pendingIo -> {});
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(ServerConnection::close);
+    }
+}

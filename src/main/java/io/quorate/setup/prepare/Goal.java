@@ -1,0 +1,54 @@
+package io.quorate.setup.prepare;
+
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.adapters.mysql.WriteProbeTable;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.model.ServerGrant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the servers should have.
+ *
+ * @param servers in the order of the command line
+ * @param ownName the name by which a node identifies a server
+ * @param needsDurability whether the configuration asks for lossless clusters
+ * @param probeTable empty unless nodes send test writes
+ */
+public record Goal(
+        List<InstanceKey> servers,
+        Account topologyAccount,
+        Optional<Account> replicationAccount,
+        OwnNameSource ownName,
+        boolean needsDurability,
+        Gtids gtids,
+        boolean replicates,
+        Optional<WriteProbeTable> probeTable) {
+
+    /**
+     * @param passwordKey the configuration key that holds the password
+     * @param hosts empty for the hosts at which the account exists already, or else {@code %}
+     */
+    public record Account(
+            String user,
+            Secret password,
+            String passwordKey,
+            List<String> hosts,
+            Map<ServerGrant, ServerGrant.Scope> grants) {}
+
+    /** What to do about a server that is in use and has no GTIDs. */
+    public enum Gtids {
+        REPORT,
+        ENABLE,
+        /** The configuration uses Pseudo-GTID. */
+        LEAVE
+    }
+
+    List<Account> accounts() {
+        return Stream.concat(Stream.of(topologyAccount), replicationAccount.stream())
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.setup.prepare;
+
+import io.quorate.model.InstanceKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What the servers lack, and the steps that supply it. The planners fill it in turn. */
+final class PreparationPlan {
+
+    /** How something that a server lacks is supplied. */
+    enum Remedy {
+        STEPS,
+        OPTION_FILE,
+        /** The operator has to decide. */
+        OPERATOR,
+        /** Steps that have to wait for an option file or for the operator. */
+        LATER_RUN
+    }
+
+    record Lack(InstanceKey server, Remedy remedy, String text) {}
+
+    final List<Lack> lacks = new ArrayList<>();
+    final List<PreparationStep> steps = new ArrayList<>();
+
+    /** Checks that need to wait for the servers. They change nothing, and must pass before the plan is shown. */
+    final List<PreparationStep> preconditions = new ArrayList<>();
+
+    /** The servers that {@code --replicate} makes replicas. */
+    final Set<InstanceKey> joining = new HashSet<>();
+
+    /** Reasons to change nothing at all. */
+    final List<String> refusals = new ArrayList<>();
+
+    /** What could not be checked, or is left as it is. */
+    final List<String> notes = new ArrayList<>();
+
+    /** Each server's complete options, so that a later option file can replace an earlier one. */
+    final Map<InstanceKey, Map<String, String>> options = new LinkedHashMap<>();
+
+    private PreparationPlan() {}
+
+    static PreparationPlan of(Goal goal, Fleet fleet) {
+        PreparationPlan plan = new PreparationPlan();
+        new IdentityCheck(goal, fleet, plan).check();
+        new AccountPlanner(goal, fleet, plan).plan();
+        new SettingPlanner(goal, fleet, plan).plan();
+        new GtidPlanner(goal, fleet, plan).plan();
+        if (goal.replicates()) {
+            new ReplicationPlanner(goal, fleet, plan).plan();
+        }
+        new HealthCheck(fleet).report(plan);
+        return plan;
+    }
+
+    void lack(Server server, Remedy remedy, String text) {
+        lacks.add(new Lack(server.key(), remedy, text));
+    }
+
+    void run(Server server, String sql) {
+        steps.add(new PreparationStep.Statement(server.key(), sql));
+    }
+
+    void option(Server server, String variable, String value) {
+        options.computeIfAbsent(server.key(), key -> new LinkedHashMap<>()).put(server.nameOf(variable), value);
+    }
+
+    boolean needs(Remedy remedy) {
+        return lacks.stream().anyMatch(lack -> lack.remedy() == remedy);
+    }
+}

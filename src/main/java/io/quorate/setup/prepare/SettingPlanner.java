@@ -1,0 +1,196 @@
+package io.quorate.setup.prepare;
+
+import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.model.ServerSettings;
+import io.quorate.model.SettingRule;
+import io.quorate.setup.prepare.PreparationPlan.Remedy;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.zip.CRC32;
+
+/**
+ * Plans the global variables, except those for GTIDs. A server without {@code SET PERSIST} gets them only from its
+ * option file, because after {@code SET GLOBAL} a later run could not tell that the file is still missing.
+ */
+final class SettingPlanner {
+
+    private final Goal goal;
+    private final Fleet fleet;
+    private final PreparationPlan plan;
+
+    SettingPlanner(Goal goal, Fleet fleet, PreparationPlan plan) {
+        this.goal = goal;
+        this.fleet = fleet;
+        this.plan = plan;
+    }
+
+    void plan() {
+        Set<Long> newServerIds = new HashSet<>();
+        fleet.servers().stream()
+                .filter(fleet::isInUse)
+                .forEach(server -> newServerIds.add(Long.parseLong(server.value("server_id"))));
+        for (List<Server> cluster : fleet.clusters()) {
+            // Separate clusters may share IDs, but an unused server may join any of them.
+            Set<Long> serverIds = fleet.isInUse(cluster.get(0)) ? new HashSet<>() : newServerIds;
+            boolean needsDurability = goal.needsDurability()
+                    || goal.replicates()
+                    || cluster.stream().anyMatch(server -> server.settings().isOn("rpl_semi_sync_source_enabled"));
+            for (Server server : cluster) {
+                refuseUnsupported(server);
+                planServerId(server, serverIds);
+                planReportHost(server);
+                for (SettingRule rule : SettingRule.values()) {
+                    if (server.settings().value(rule.variable()).isPresent()
+                            && !GtidPlanner.RULES.contains(rule)
+                            && (needsDurability || !SettingRule.DURABILITY.contains(rule))) {
+                        planRule(server, rule);
+                    }
+                }
+                planReadOnly(server);
+            }
+        }
+    }
+
+    private void refuseUnsupported(Server server) {
+        if (!server.value("group_replication_group_name").isEmpty()) {
+            plan.refusals.add(server.key() + " is configured for Group Replication, which manages read_only itself;"
+                    + " create the account by hand, as docs/reference/prepare.md describes");
+        }
+    }
+
+    /** An unused server never keeps the stock ID 1, because it may join a cluster whose servers were not named. */
+    private void planServerId(Server server, Set<Long> takenIds) {
+        long id = Long.parseLong(server.value("server_id"));
+        if (id > (fleet.isInUse(server) ? 0 : 1) && takenIds.add(id)) {
+            plan.option(server, "server_id", Long.toString(id));
+            String persisted = server.settings().persisted().get("server_id");
+            if (persisted != null
+                    && !persisted.equals(Long.toString(id))
+                    && (isUsed(Long.parseLong(persisted)) || !takenIds.add(Long.parseLong(persisted)))) {
+                plan.lack(server, Remedy.STEPS, "a unique server_id after a restart (persisted: " + persisted + ")");
+                plan.run(server, "SET PERSIST_ONLY server_id = " + id);
+            }
+            return;
+        }
+        // Derived from the address, so that a dry run, the real run and a repeat all choose the same ID.
+        CRC32 checksum = new CRC32();
+        checksum.update(server.key().toString().getBytes(StandardCharsets.UTF_8));
+        long newId = 2 + checksum.getValue() % 1_000_000_000;
+        while (isUsed(newId) || !takenIds.add(newId)) {
+            newId++;
+        }
+        change(server, "server_id", Long.toString(newId), /* isDynamic= */ true);
+    }
+
+    private boolean isUsed(long serverId) {
+        return fleet.servers().stream()
+                .anyMatch(server -> server.value("server_id").equals(Long.toString(serverId)));
+    }
+
+    private void planReportHost(Server server) {
+        if (!server.value("report_host").isEmpty()) {
+            plan.option(server, "report_host", server.value("report_host"));
+        } else if (goal.ownName() == OwnNameSource.REPORT_HOST) {
+            change(server, "report_host", server.key().host(), /* isDynamic= */ false);
+        }
+    }
+
+    private void planRule(Server server, SettingRule rule) {
+        String variable = rule.variable();
+        Optional<String> wrongValue = rule.wrongValue(server.settings(), server.version());
+        // Another format can stop a replica that logs statements, and a strict applier stops at rows that differ.
+        boolean canStopReplication = rule == SettingRule.BINLOG_FORMAT || SettingRule.STRICT_APPLIER.contains(rule);
+        if (wrongValue.isPresent() && canStopReplication && fleet.isInUse(server)) {
+            plan.lack(
+                    server,
+                    Remedy.OPERATOR,
+                    server.nameOf(variable) + " = " + rule.wantedValue() + " (now " + wrongValue.get()
+                            + "): change it yourself, because the change can stop a running replica");
+        } else if (wrongValue.isPresent()) {
+            boolean isDynamic = rule == SettingRule.BINLOG_FORMAT
+                    || rule == SettingRule.REPLICA_EXEC_MODE
+                    || SettingRule.DURABILITY.contains(rule);
+            change(server, variable, rule == SettingRule.LOG_BIN ? "binlog" : rule.wantedValue(), isDynamic);
+        } else {
+            keep(server, rule);
+        }
+    }
+
+    private void keep(Server server, SettingRule rule) {
+        String variable = rule.variable();
+        if (rule == SettingRule.LOG_BIN) {
+            // Another name would make the server start a new series of binary logs.
+            plan.option(server, variable, server.value("log_bin_basename").replace(server.value("datadir"), ""));
+        } else if (!SettingRule.STRICT_APPLIER.contains(rule)
+                && !(rule == SettingRule.SOURCE_INFO_REPOSITORY
+                        && server.version().isAtLeast(8, 0, 0))) {
+            plan.option(server, variable, server.value(variable));
+        }
+        String persisted = server.settings().persisted().get(variable);
+        if (persisted != null && !rule.accepts(persisted) && rule.accepts(server.value(variable))) {
+            plan.lack(
+                    server,
+                    Remedy.STEPS,
+                    server.nameOf(variable) + " = " + server.value(variable) + " after a restart (persisted: "
+                            + persisted + ")");
+            plan.run(server, "SET PERSIST_ONLY " + server.nameOf(variable) + " = " + server.value(variable));
+        }
+    }
+
+    private void change(Server server, String variable, String value, boolean isDynamic) {
+        String name = server.nameOf(variable);
+        String current = server.value(variable);
+        String text = name + " = " + value + " (now " + (current.isEmpty() ? "unset" : current) + ")";
+        plan.option(server, variable, value);
+        if (isDynamic && server.canPersist()) {
+            plan.lack(server, Remedy.STEPS, text);
+            plan.run(server, "SET PERSIST " + name + " = " + value);
+            return;
+        }
+        plan.lack(server, Remedy.OPTION_FILE, text);
+        String persisted = server.settings().persisted().get(ServerSettings.normalizeName(name));
+        if (persisted != null && !persisted.equalsIgnoreCase(value)) {
+            // A persisted value overrides the option file.
+            plan.run(server, "RESET PERSIST IF EXISTS " + name);
+        }
+    }
+
+    private void planReadOnly(Server server) {
+        plan.option(server, "read_only", "ON");
+        if (server.startsReadOnly().isEmpty() && !server.canPersist()) {
+            plan.notes.add(server.key() + " does not tell whether its option file has read_only = ON.");
+        } else if (!server.startsReadOnly().orElse(false)) {
+            plan.lack(
+                    server, server.canPersist() ? Remedy.STEPS : Remedy.OPTION_FILE, "read_only = ON after a restart");
+            if (server.canPersist()) {
+                // SET PERSIST would stop the writes of a primary.
+                plan.run(server, "SET PERSIST_ONLY read_only = ON");
+            }
+        }
+        // A co-primary, or a server whose source was not named, may be the one to which applications write.
+        if (server.isWritable() && fleet.sourceOf(server).isPresent() && !fleet.isInRing(server)) {
+            Optional<String> sign = fleet.signOfPromotion(server);
+            if (sign.isPresent()) {
+                plan.lack(
+                        server,
+                        Remedy.OPERATOR,
+                        "a clear role: it is writable and has a source, but " + sign.get()
+                                + ". If it is the primary, run "
+                                + server.dialect()
+                                        .resetReplicaAll(
+                                                server.channels().get(0).name())
+                                + " there; otherwise run SET GLOBAL read_only = ON");
+            } else {
+                plan.lack(server, Remedy.STEPS, "read_only = ON, as a replica");
+                plan.steps.add(new PreparationStep.SetReplicaReadOnly(server.key()));
+            }
+        }
+        server.settings()
+                .settingThatRejectsWrites()
+                .ifPresent(name -> plan.lack(
+                        server, Remedy.OPERATOR, name + " = OFF: clients could not write to it as a primary"));
+    }
+}

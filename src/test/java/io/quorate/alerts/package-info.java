@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.alerts;
-
-import org.jspecify.annotations.NullMarked;

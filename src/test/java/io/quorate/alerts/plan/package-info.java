@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.alerts.plan;
-
-import org.jspecify.annotations.NullMarked;

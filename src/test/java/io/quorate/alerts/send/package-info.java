@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.alerts.send;
-
-import org.jspecify.annotations.NullMarked;

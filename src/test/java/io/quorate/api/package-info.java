@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.api;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.findings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.health.alerts;
+
+import org.jspecify.annotations.NullMarked;

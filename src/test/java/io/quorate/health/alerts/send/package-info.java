@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.health.alerts.send;
+
+import org.jspecify.annotations.NullMarked;

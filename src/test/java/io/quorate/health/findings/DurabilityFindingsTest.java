@@ -1,0 +1,87 @@
+package io.quorate.health.findings;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DurabilityFindingsTest {
+
+    private static final String LOSSLESS_PRIMARY = "semi-sync-active semi-sync-timeout=50d";
+
+    /** In the topologies, {@code LOSSLESS} stands for the settings of a lossless primary, and {@code ACK} of its replica. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            unmanaged         | 0 | db1; + db2                                                    |
+            async             | 0 | db1; + db2                                                    |
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK                             |
+            lossless          | 0 | db1; + db2                                                    | durability_degraded
+            lossless          | 0 | db1 group=g; + db2 group=g                                    |
+            unmanaged         | 0 | db1 LOSSLESS clients=1; + db2 ACK                             |
+            unmanaged         | 0 | db1 semi-sync-active semi-sync-timeout=10s clients=0; + db2   |
+            lossless          | 0 | db1 writable                                                  | durability_degraded
+            lossless          | 0 | db1 LOSSLESS clients=1; + db2 ACK                             | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=0; + db2 ACK refused                     | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 after-commit; + db2 ACK                | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 semi-sync-timeout=10s; + db2 ACK       | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1 no-wait-without-replicas; + db2 ACK    | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK filtered                    | durability_degraded
+            lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=a                   | durability_degraded
+            lossless-cross-dc | 1 | db1 LOSSLESS clients=1 dc=a; + db2 ACK dc=b                   |
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2                                 | durability_degraded
+            lossless          | 1 | db1 LOSSLESS clients=2; + db2 ACK                             | durability_at_risk
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=relay_log_recovery:ON   | durability_at_risk
+            lossless          | 1 | db1 LOSSLESS clients=1; + db2 ACK set=replica_skip_errors:all | durability_at_risk
+            """)
+    void reportsAGuaranteeThatDoesNotHoldOrCouldFail(
+            String mode, int recordedCount, String servers, @Nullable String code) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
+        fleet.apply(new MetadataChange.PutTag(
+                key("db1"),
+                Acknowledgers.TAG,
+                Acknowledgers.of(List.of(key("db2")), recordedCount).toTag()));
+        fleet.observe(servers.replace("; ", "\n")
+                .replace("LOSSLESS", LOSSLESS_PRIMARY)
+                .replace("ACK", "semi-sync-replica"));
+
+        assertThat(fleet.ports.findings().report().clusters().get(0).findings())
+                .map(Finding::code)
+                .filteredOn(found -> found.startsWith("durability"))
+                .isEqualTo(code == null ? List.of() : List.of(code));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lossless, 0, false", "unmanaged, 0, false", "async, 0, false", "lossless, 1, true"})
+    void aDowntimeSilencesAMissingGuaranteeButNotBlockedCommits(String mode, int clients, boolean isSilenced) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
+        fleet.observe(
+                "db1 " + LOSSLESS_PRIMARY + " clients=" + clients + "\n+ db2" + " semi-sync-replica".repeat(clients));
+        fleet.apply(new ClusterChange.SetDowntime(
+                fleet.log
+                        .state()
+                        .clusters()
+                        .findByMember(key("db1"))
+                        .orElseThrow()
+                        .id(),
+                Optional.of(new ClusterDowntime(
+                        "alice", "patch", fleet.now(), fleet.now().plusSeconds(600)))));
+
+        assertThat(fleet.ports.findings().report().clusters().get(0).findings())
+                .filteredOn(finding -> finding.is(FindingCode.DURABILITY_DEGRADED))
+                .map(Finding::isSilenced)
+                .containsExactly(isSilenced);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.health.findings;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.health.readiness;
+
+import org.jspecify.annotations.NullMarked;

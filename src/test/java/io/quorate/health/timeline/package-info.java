@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.health.timeline;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.readiness;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.api;
+
+import org.jspecify.annotations.NullMarked;

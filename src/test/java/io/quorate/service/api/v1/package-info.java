@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.api.v1;
+
+import org.jspecify.annotations.NullMarked;

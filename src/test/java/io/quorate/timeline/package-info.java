@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.timeline;
-
-import org.jspecify.annotations.NullMarked;
