@@ -685,7 +685,6 @@
             <configuration>
               <excludes>
                 <exclude>io/quorate/demo/**</exclude>
-                <exclude>io/quorate/demo/sandbox/**</exclude>
                 <exclude>io/quorate/jdbc/**</exclude>
                 <exclude>META-INF/services/java.sql.Driver</exclude>
               </excludes>
@@ -701,7 +700,6 @@
               <classifier>demo</classifier>
               <includes>
                 <include>io/quorate/demo/**</include>
-                <include>io/quorate/demo/sandbox/**</include>
                 <include>io/quorate/jdbc/**</include>
                 <include>META-INF/services/java.sql.Driver</include>
               </includes>

@@ -13,17 +13,35 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.control.act.operations.executor.PlanExecutor;
+import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The import rules of docs/internals/architecture.md. */
 class LayersTest {
+
+    /** The top-level packages, highest first. A package imports only from the rows below its own. */
+    private static final List<Set<String>> ROWS = List.of(
+            Set.of("demo"),
+            Set.of("app"),
+            Set.of("http", "jmx", "setup"),
+            Set.of("health"),
+            Set.of("service"),
+            Set.of("control"),
+            Set.of("consensus"),
+            Set.of("adapters"),
+            Set.of("config"),
+            Set.of("model"),
+            Set.of("cli", "jdbc"),
+            Set.of("client", "base"));
 
     /** Shared base packages. All other layers except client, cli, jdbc and raft.core may import them. */
     private static final Set<String> COMMON_PACKAGES =
@@ -51,40 +69,71 @@ class LayersTest {
             control.act.recovery.plan: control.diagnose.analysis control.act.operations.plan
             consensus.raft.core:
             consensus.statemachine:
-            control.diagnose.policy: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine
+            control.diagnose.policy: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan \
+                consensus.statemachine
             consensus.log: consensus.statemachine consensus.raft.core consensus.raft.actor consensus.journal
             consensus.raft.actor: consensus.raft.core consensus.journal
             control.observe.probing: adapters.mysql
             consensus.audit: consensus.statemachine consensus.log
-            control.act.operations: control.act.operations.plan adapters.mysql consensus.statemachine consensus.log consensus.audit
-            control.act.recovery.run: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.kv adapters.mysql control.act.operations consensus.log consensus.audit
+            control.act.operations: control.act.operations.plan adapters.mysql consensus.statemachine consensus.log \
+                consensus.audit
+            control.act.recovery.run: control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.kv \
+                adapters.mysql control.act.operations consensus.log consensus.audit
             control.observe.readmodel: control.diagnose.analysis consensus.statemachine consensus.log
-            control.act.reconcile.plan: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine
-            control.act.reconcile: control.act.reconcile.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql control.act.operations control.act.recovery.run \
-            control.observe.readmodel consensus.log consensus.audit
-            control.diagnose.supervision: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql adapters.hooks control.observe.probing control.act.recovery.run \
-            control.act.operations control.observe.readmodel consensus.audit consensus.log control.act.reconcile control.act.reconcile.plan
+            control.act.reconcile.plan: control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.diagnose.policy consensus.statemachine
+            control.act.reconcile: control.act.reconcile.plan control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql \
+                control.act.operations control.act.recovery.run control.observe.readmodel consensus.log \
+                consensus.audit
+            control.diagnose.supervision: config control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql \
+                adapters.hooks control.observe.probing control.act.recovery.run control.act.operations \
+                control.observe.readmodel consensus.audit consensus.log control.act.reconcile \
+                control.act.reconcile.plan
             control.route.proxy: config adapters.connector consensus.statemachine
-            control.route.proxy.control: control.route.proxy control.route.publishing control.observe.readmodel consensus.log consensus.statemachine control.act.recovery.run control.diagnose.policy consensus.audit adapters.mysql control.act.operations
-            control.act.jobs.plan: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.act.reconcile.plan control.diagnose.policy consensus.statemachine
-            control.act.jobs: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.act.reconcile.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.mysql control.act.operations \
-            control.act.recovery.run control.observe.readmodel consensus.log consensus.audit control.route.proxy
-            control.observe.discovery: consensus.statemachine consensus.log control.observe.readmodel control.diagnose.supervision
+            control.route.proxy.control: control.route.proxy control.route.publishing control.observe.readmodel \
+                consensus.log consensus.statemachine control.act.recovery.run control.diagnose.policy \
+                consensus.audit adapters.mysql control.act.operations
+            control.act.jobs.plan: control.diagnose.analysis control.act.operations.plan control.act.recovery.plan \
+                control.act.reconcile.plan control.diagnose.policy consensus.statemachine
+            control.act.jobs: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.act.reconcile.plan control.diagnose.policy consensus.statemachine \
+                adapters.hooks adapters.mysql control.act.operations control.act.recovery.run \
+                control.observe.readmodel consensus.log consensus.audit control.route.proxy
+            control.observe.discovery: consensus.statemachine consensus.log control.observe.readmodel \
+                control.diagnose.supervision
             control.route.publishing: consensus.statemachine control.observe.readmodel
-            control.route.publishing.external: control.route.publishing config adapters.hooks adapters.kv consensus.log control.observe.readmodel control.act.recovery.run consensus.statemachine
-            service.api: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.observe.readmodel consensus.log
-            service: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan control.diagnose.policy consensus.statemachine control.act.operations service.api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
-            control.act.jobs.plan control.route.proxy
-            service.local: service config control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.act.recovery.run control.diagnose.supervision \
-            control.observe.readmodel consensus.log consensus.statemachine control.route.publishing control.act.jobs control.route.proxy
-            health.readiness: control.act.jobs.plan consensus.audit service config service.api control.diagnose.analysis control.act.operations.plan control.act.operations control.act.recovery.plan control.diagnose.policy control.diagnose.supervision control.observe.readmodel \
-            consensus.log consensus.statemachine
-            health.findings: control.act.jobs.plan control.route.proxy service control.diagnose.analysis control.act.operations.plan control.act.recovery.plan consensus.statemachine control.observe.readmodel consensus.log
+            control.route.publishing.external: control.route.publishing config adapters.hooks adapters.kv \
+                consensus.log control.observe.readmodel control.act.recovery.run consensus.statemachine
+            service.api: control.act.jobs.plan control.diagnose.analysis control.act.operations.plan \
+                control.act.recovery.plan control.diagnose.policy consensus.statemachine control.observe.readmodel \
+                consensus.log
+            service: config control.diagnose.analysis control.act.operations.plan control.act.recovery.plan \
+                control.diagnose.policy consensus.statemachine control.act.operations service.api \
+                control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+                control.act.jobs.plan control.route.proxy
+            service.local: service config control.diagnose.analysis control.act.operations.plan \
+                control.act.operations control.act.recovery.plan control.act.recovery.run \
+                control.diagnose.supervision control.observe.readmodel consensus.log consensus.statemachine \
+                control.route.publishing control.act.jobs control.route.proxy
+            health.readiness: control.act.jobs.plan consensus.audit service config service.api \
+                control.diagnose.analysis control.act.operations.plan control.act.operations \
+                control.act.recovery.plan control.diagnose.policy control.diagnose.supervision \
+                control.observe.readmodel consensus.log consensus.statemachine
+            health.findings: control.act.jobs.plan control.route.proxy service control.diagnose.analysis \
+                control.act.operations.plan control.act.recovery.plan consensus.statemachine \
+                control.observe.readmodel consensus.log
             health.timeline: service service.api consensus.statemachine control.observe.readmodel
-            http: config health.timeline service control.diagnose.policy control.diagnose.analysis consensus.statemachine control.act.operations.plan control.act.operations service.api control.observe.readmodel consensus.log consensus.audit control.route.publishing \
-            control.act.jobs.plan control.route.proxy
-            health.metrics: control.route.proxy service control.diagnose.analysis control.act.recovery.plan consensus.statemachine service.api control.observe.readmodel consensus.log
-            jmx: health.metrics service control.diagnose.analysis control.act.recovery.plan consensus.statemachine service.api control.observe.readmodel consensus.log
+            http: config health.timeline service control.diagnose.policy control.diagnose.analysis \
+                consensus.statemachine control.act.operations.plan control.act.operations service.api \
+                control.observe.readmodel consensus.log consensus.audit control.route.publishing \
+                control.act.jobs.plan control.route.proxy
+            health.metrics: control.route.proxy service control.diagnose.analysis control.act.recovery.plan \
+                consensus.statemachine service.api control.observe.readmodel consensus.log
+            jmx: health.metrics service control.diagnose.analysis control.act.recovery.plan consensus.statemachine \
+                service.api control.observe.readmodel consensus.log
             health.alerts.plan: consensus.statemachine
             health.alerts: health.alerts.plan service consensus.statemachine consensus.log
             setup: config service
@@ -121,6 +170,46 @@ class LayersTest {
                     .importPackages("io.quorate");
         });
         assertThat(classes).isNotEmpty();
+    }
+
+    @Test
+    void topLevelPackagesImportOnlyFromLowerRows() {
+        assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+                .filteredOn(dependency ->
+                        dependency.getTargetClass().getPackageName().startsWith("io.quorate."))
+                .isNotEmpty()
+                .allMatch(dependency -> {
+                    String origin = topLevelPackage(dependency.getOriginClass());
+                    String target = topLevelPackage(dependency.getTargetClass());
+                    return origin.equals(target) || rowOf(origin) < rowOf(target);
+                });
+    }
+
+    @Test
+    void theSourceAndTheTestsHaveNoOtherTopLevelPackage() {
+        List<String> packages = ROWS.stream().flatMap(Set::stream).toList();
+
+        assertThat(foldersIn("src/main/java/io/quorate")).containsExactlyInAnyOrderElementsOf(packages);
+        assertThat(foldersIn("src/test/java/io/quorate"))
+                .filteredOn(name -> !packages.contains(name))
+                .containsExactlyInAnyOrder("bench", "mutation", "sim");
+    }
+
+    private static List<String> foldersIn(String folder) {
+        return Stream.of(new File(folder).listFiles(File::isDirectory))
+                .map(File::getName)
+                .toList();
+    }
+
+    private static String topLevelPackage(JavaClass type) {
+        return type.getPackageName().split("\\.")[2];
+    }
+
+    private static int rowOf(String name) {
+        return IntStream.range(0, ROWS.size())
+                .filter(row -> ROWS.get(row).contains(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("move " + name + " into one of " + ROWS));
     }
 
     @Test
@@ -174,7 +263,7 @@ class LayersTest {
 
     @Test
     void serverJarNeedsNoDemoCode() {
-        String[] demoPackages = {"io.quorate.demo..", "io.quorate.demo.sandbox..", "io.quorate.jdbc.."};
+        String[] demoPackages = {"io.quorate.demo..", "io.quorate.jdbc.."};
         noClasses()
                 .that()
                 .resideOutsideOfPackages(demoPackages)

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The rule that admits every change to a server: work may run unless a {@link Claim} of its own or a higher
- * {@link ClaimPriority} covers its servers. Work asks before it starts and again before each change, so a higher claim
- * pre-empts it at the next step.
+ * Decides which work may change a server: work may run unless a {@link Claim} of its own or a higher
+ * {@link ClaimPriority} covers its servers. Operations and jobs ask before they start and again before each change, so a
+ * higher claim pre-empts them at the next step. docs/internals/reconciler.md lists the repairs that ask less often.
  */
 public final class Claims {
 

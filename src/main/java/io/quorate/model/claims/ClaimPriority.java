@@ -18,7 +18,7 @@ public enum ClaimPriority {
     OPERATION(2),
     /** An unfinished copy. It keeps repairs away between its attempts, each of which is an operation. */
     COPY(1),
-    /** Background work of the reconciler. It stores no claim, and yields to every claim. */
+    /** Background work of the reconciler. It stores no claim, unless it runs as an operation. */
     REPAIR(1);
 
     private final int rank;
