@@ -61,7 +61,7 @@ class ReplacedRuntimeIT {
                         .start();
                 Network network = new LoopbackNetwork(1);
                 QuorateCluster quorateCluster =
-                        QuorateCluster.of(network, new NodeOptions(program, settings(servers)))) {
+                        QuorateCluster.of(network, new NodeOptions(program, settings(servers, folder)))) {
             ClusterNode node = quorateCluster.node(0);
             node.start();
             await(
@@ -76,7 +76,8 @@ class ReplacedRuntimeIT {
         }
     }
 
-    private Map<String, String> settings(SandboxTopology servers) {
+    /** A single node, which creates the file {@code failed-over} in the folder after a failover. */
+    static Map<String, String> settings(SandboxTopology servers, Path folder) {
         return Map.of(
                 "RaftEnabled", "false",
                 "MySQLTopologyUser", NodeConfigFile.jsonString("quorate"),

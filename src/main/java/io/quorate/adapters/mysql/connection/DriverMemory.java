@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees the memory that a Connector/J connection no longer needs after its login. The connection can then neither
- * reconnect nor change its user. The driver has no options for this, so its fields are set by reflection; with a driver
- * that lacks one of them, every test that opens a connection fails.
+ * reconnect nor change its user. The driver has no options for this, so its fields are set by reflection. Another
+ * version may use those fields differently, so this class must be loaded only if {@link DriverVersion#IS_SHIPPED}.
  */
 final class DriverMemory {
 

@@ -78,7 +78,9 @@ public final class ServerConnection implements Session {
             }
         }
         try {
-            DriverMemory.shrink(driver);
+            if (DriverVersion.IS_SHIPPED) {
+                DriverMemory.shrink(driver);
+            }
         } catch (IOException e) {
             throw new SQLException(e);
         }
