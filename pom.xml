@@ -71,9 +71,13 @@
       **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
       **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java, **/HarmlessWorkloadsIT.java
     </test.heavy>
+    <!-- Whole clusters on a simulated clock. The profile "simulations" runs these tests, and `mvn verify` does not. -->
+    <test.simulations>io/quorate/sim/*Test.java,io/quorate/sim/cases/*Test.java,**/RaftSimulationTest.java</test.simulations>
+    <surefire.excludes>${test.simulations},**/*$*</surefire.excludes>
     <!-- Holds the data of the servers and nodes that integration tests start. -->
     <test.tmp>${java.io.tmpdir}</test.tmp>
-    <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
+    <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. That holds for the
+         simulations too. -->
     <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
     <!-- The JVM that runs integration tests, except the serial and the heavy ones. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
@@ -371,6 +375,11 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -1154,6 +1163,13 @@
       </build>
     </profile>
     <profile>
+      <id>simulations</id>
+      <properties>
+        <surefire.includes>${test.simulations}</surefire.includes>
+        <surefire.excludes>**/*$*</surefire.excludes>
+      </properties>
+    </profile>
+    <profile>
       <!-- The integration tests that a plain `mvn verify` leaves out, except the long ones. -->
       <id>integration</id>
       <properties>
@@ -1166,6 +1182,7 @@
       <!-- Every test, on the full version matrix. -->
       <id>full</id>
       <properties>
+        <surefire.excludes>**/*$*</surefire.excludes>
         <test.tags>any() | none()</test.tags>
         <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4</quorate.versions>
         <quorate.fullMatrix>true</quorate.fullMatrix>

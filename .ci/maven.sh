@@ -169,17 +169,11 @@ verify() {
     judge_reports "$@"
 }
 
-# verify_without "PATTERN,..." OPTION...
-# Leaves out the unit tests that run_aside runs for the same patterns. Nested classes are Surefire's default exclusion.
-verify_without() {
-    verify "-Dsurefire.excludes=$1,**/*\$*" "${@:2}"
-}
-
-# run_aside "PATTERN,..." OPTION...
+# run_aside OPTION...
 # Runs unit tests of a project that is built. They get a build folder of their own, so other tests can run at the same time.
 run_aside() {
     mkdir -p "$aside_folder" && cp -a target/classes target/test-classes "$aside_folder" &&
-        maven_log=$logs/maven-aside maven surefire:test -DfailIfNoTests "-Dbuild.folder=$aside_folder" "-Dsurefire.includes=$1" "${@:2}"
+        maven_log=$logs/maven-aside maven surefire:test -DfailIfNoTests "-Dbuild.folder=$aside_folder" "$@"
 }
 
 # run_executions "EXECUTION..." OPTION...

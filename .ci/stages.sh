@@ -6,11 +6,8 @@ readonly logs
 # shellcheck source=maven.sh
 source .ci/maven.sh
 
-# A slice starts no test after the first limit, and fails at the second.
-readonly slice_start_seconds=360
-readonly slice_timeout_seconds=585
-# On a slow machine the slice gets shorter, so that the whole run stays within 90 minutes.
-readonly last_start_seconds=$((80 * 60))
+# The time that the last test of a slice may take.
+readonly long_test_seconds=300
 
 # The optimising compiler pays off only for Error Prone.
 readonly given_maven_options=${MAVEN_OPTS:-}
@@ -152,16 +149,15 @@ print_slice() {
     list_long_tests | awk -v slice="${1:0:1}" '$1 == slice { print $2 }'
 }
 
-# The hash also shuffles the tests, so that the time limit does not always leave out the same ones.
+# run_slice HASH SECONDS
+# Starts no test after that time. The hash also shuffles the tests, so that not always the same ones are left out.
 run_slice() {
-    local hash=${1:0:8} tests status=0
-    local start_seconds=$((last_start_seconds - SECONDS))
-    ((start_seconds < slice_start_seconds)) || start_seconds=$slice_start_seconds
+    local hash=${1:0:8} start_seconds=$2 tests status=0
     tests=$(print_slice "$hash") || return 1
     printf 'Slice %s. To repeat it: .ci/slice %s\n%s\n' "${hash:0:1}" "$hash" "${tests:-no tests}"
     [[ -n $tests ]] || return 1
     selected_tests=${tests//$'\n'/,} run_executions serial "${integration_options[@]}" -Dtest.tags=long \
         -Dfailsafe.runOrder=random "-Dfailsafe.runOrder.random.seed=$((16#$hash))" \
-        "-Dquorate.sliceSeconds=$start_seconds" "-Dfailsafe.timeout=$slice_timeout_seconds" || status=1
+        "-Dquorate.sliceSeconds=$start_seconds" "-Dfailsafe.timeout=$((start_seconds + long_test_seconds))" || status=1
     report_skipped && return "$status"
 }

@@ -16,7 +16,7 @@ class LongTestSlicesTest {
                         "io.quorate.consensus.raft.sim.RaftMutationIT#findsEveryDeliberateBug",
                         "io.quorate.sim.mutation.SimulationMutationIT#aSeedCatchesTheBug",
                         "io.quorate.consensus.journal.MysqlJournalIT")
-                .doesNotContain("io.quorate.consensus.raft.sim.RaftMutationIT#everyMutantIsDocumented");
+                .doesNotContain("io.quorate.app.cluster.ReplacedRuntimeIT#hooksStillRunAfterTheJavaRuntimeIsReplaced");
     }
 
     @Test

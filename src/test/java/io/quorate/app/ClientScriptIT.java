@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -13,10 +14,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bin/quorate-client} against a real node that monitors real servers. */
+@Tag(Rotation.TAG)
 class ClientScriptIT {
 
     private static final Path PROJECT_ROOT = Path.of("").toAbsolutePath();

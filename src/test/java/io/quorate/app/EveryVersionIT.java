@@ -2,8 +2,10 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs operations over HTTP on every server version, under load. All replicas must catch up after each operation and
  * have the same rows at the end.
  */
+@Tag(Rotation.TAG)
 class EveryVersionIT {
 
     @ParameterizedTest

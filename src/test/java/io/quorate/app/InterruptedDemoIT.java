@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.cluster.NodeClassPath;
 import io.quorate.app.process.Folders;
 import io.quorate.demo.sandbox.SandboxFolders;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * Runs the demo as a separate process and sends SIGINT to its process group, as Ctrl-C does. In every phase, the demo
  * must leave no process or file behind and print no error.
  */
+@Tag(Rotation.TAG)
 class InterruptedDemoIT {
 
     /**

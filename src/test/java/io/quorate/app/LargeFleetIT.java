@@ -2,15 +2,18 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.bench.fleet.SimulatedFleet;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a node with the real JDBC driver against many simulated servers. */
+@Tag(Rotation.TAG)
 class LargeFleetIT {
     private static final int CLUSTER_COUNT = 30;
     private static final int SERVER_COUNT = CLUSTER_COUNT * SimulatedFleet.CLUSTER_SIZE;

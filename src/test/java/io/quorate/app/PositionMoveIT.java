@@ -2,15 +2,18 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves replicas by file and position under load. No row may be lost or duplicated. */
+@Tag(Rotation.TAG)
 class PositionMoveIT {
 
     static List<ServerDistribution> versions() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.net.URLEncoder;
@@ -11,11 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves replicas without GTIDs by matching Pseudo-GTID entries, under load. No row may be lost or duplicated. */
+@Tag(Rotation.TAG)
 class PseudoGtidIT {
 
     private static final Map<String, ?> PSEUDO_GTID_SETTINGS =

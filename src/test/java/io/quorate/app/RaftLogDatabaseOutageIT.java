@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -17,10 +18,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An idle Raft node loses the database that holds its Raft log. */
+@Tag(Rotation.TAG)
 class RaftLogDatabaseOutageIT {
 
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;

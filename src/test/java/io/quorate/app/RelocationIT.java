@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves replicas by GTID under load. No row may be lost or duplicated. */
+@Tag(Rotation.TAG)
 class RelocationIT {
 
     @Test

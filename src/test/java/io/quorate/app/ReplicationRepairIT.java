@@ -4,6 +4,7 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code RepairReplication} recognises the errors, stops and locks of real servers. */
+@Tag(Rotation.TAG)
 class ReplicationRepairIT {
 
     private static final Map<String, ?> SETTINGS =

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs single-server operations over HTTP under load. Afterwards, replication must still be running and all
  * servers must have the same data.
  */
+@Tag(Rotation.TAG)
 class ServerOperationsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.cluster.ClusterNode;
 import io.quorate.app.cluster.LoopbackNetwork;
 import io.quorate.app.cluster.Network;
@@ -10,6 +11,7 @@ import io.quorate.app.cluster.QuorateCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code withPatience} sets how long the client retries a request, {@code notes()} is the API for tags and
  * downtimes, and {@code forOneQuestion} creates a client for short-lived programs.
  */
+@Tag(Rotation.TAG)
 class ClientRaftClusterIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);

@@ -2,6 +2,7 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.TestSeed;
 import io.quorate.http.server.HttpServer;
 import io.quorate.service.port.Telemetry;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Sends 12,000 malformed or unusual requests to a listening server. Each response must arrive in time, have a
  * documented status and contain no stack trace. Heap growth must stay bounded.
  */
+@Tag(Rotation.TAG)
 class FuzzIT {
 
     private static final int REQUEST_COUNT = 12_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
+import io.quorate.Rotation;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.consensus.log.RaftLog;
 import io.quorate.control.act.operations.plan.OperationPolicy;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three Raft nodes operate on the same servers. A retried request must run at most once, even after a disconnect or the
  * loss of the leader.
  */
+@Tag(Rotation.TAG)
 class RepeatedOperationIT {
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();

@@ -48,7 +48,7 @@ public final class SeedSeries {
         return run(LongStream.range(firstSeed, firstSeed + seedCount), threadCount);
     }
 
-    static SeedSeries run(LongStream seeds, int threadCount) {
+    public static SeedSeries run(LongStream seeds, int threadCount) {
         SeedSeries series = new SeedSeries(seeds.toArray());
         series.runInParallel(threadCount);
         return series;

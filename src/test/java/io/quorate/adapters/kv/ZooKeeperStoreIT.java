@@ -3,6 +3,7 @@ package io.quorate.adapters.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.kv.zookeeper.ZooKeeperStore;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.StallableLink;
@@ -18,9 +19,11 @@ import org.apache.zookeeper.KeeperException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs against an in-process ZooKeeper server. */
+@Tag(Rotation.TAG)
 class ZooKeeperStoreIT extends StoreContract {
 
     @SuppressWarnings("NullAway.Init") // set before all tests

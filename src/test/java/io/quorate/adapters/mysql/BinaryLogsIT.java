@@ -3,6 +3,7 @@ package io.quorate.adapters.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -18,12 +19,14 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads, rotates and purges logs on a real primary and replica of each version. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class BinaryLogsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.observe.probing.Prober;
 import io.quorate.control.observe.probing.ProberFixtures;
@@ -32,9 +33,11 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Monitoring must not harm a server that is stalled, locked or behind a high-latency link. */
+@Tag(Rotation.TAG)
 class HarmlessMonitoringIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

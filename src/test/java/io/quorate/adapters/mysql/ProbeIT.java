@@ -5,6 +5,7 @@ import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withQueries;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.ReplicaSpec;
@@ -29,12 +30,14 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Probes a chain of three real servers of each version: a primary, an intermediate source and a replica. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class ProbeIT {
 
     @SuppressWarnings("NullAway.Init") // set before the first test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -28,12 +29,14 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Breaks real replicas of each version and repairs them with the privileges that the manual recommends. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class RepairIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

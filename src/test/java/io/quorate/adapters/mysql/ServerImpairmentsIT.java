@@ -3,6 +3,7 @@ package io.quorate.adapters.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that probes detect servers that are alive but refuse clients or wait for locks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class ServerImpairmentsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -2,14 +2,17 @@ package io.quorate.adapters.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag(Rotation.TAG)
 class ServerSettingsIT {
 
     @ParameterizedTest

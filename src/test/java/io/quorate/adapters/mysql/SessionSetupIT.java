@@ -6,6 +6,7 @@ import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAc
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Connections to monitored servers with unusual global variables, account limits and authentication methods. */
+@Tag(Rotation.TAG)
 class SessionSetupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

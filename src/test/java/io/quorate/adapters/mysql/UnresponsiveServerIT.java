@@ -5,6 +5,7 @@ import static io.quorate.adapters.mysql.MySqlSettingsFixtures.withQueries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -22,11 +23,13 @@ import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Calls to servers that hang, refuse connections or die must end in time and report the cause. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class UnresponsiveServerIT {
 
     private static final MySqlSettings SHORT_TIMEOUTS =

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Rotation;
 import io.quorate.health.alerts.MockWebhook;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes send to a chat webhook, while a second receiver refuses every message. */
+@Tag(Rotation.TAG)
 class AlertsIT {
 
     private static final String DISABLED = "recoveries are disabled";

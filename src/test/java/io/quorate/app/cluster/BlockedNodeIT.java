@@ -5,6 +5,7 @@ import static io.quorate.app.cluster.HealthApi.problemCodes;
 import static io.quorate.app.cluster.HealthApi.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Blocked output, a hung disk or a hung hook must not stop a node from responding, transferring leadership or exiting.
  */
+@Tag(Rotation.TAG)
 class BlockedNodeIT {
 
     /** Sends the output of node 0 into a full pipe, and replaces its {@code logger} by a program that reads nothing. */

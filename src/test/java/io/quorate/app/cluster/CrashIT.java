@@ -1,11 +1,14 @@
 package io.quorate.app.cluster;
 
+import io.quorate.Rotation;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills and restarts the nodes of a three-node cluster under client load. */
+@Tag(Rotation.TAG)
 class CrashIT {
 
     private static final Network NETWORK = new LoopbackNetwork(3);

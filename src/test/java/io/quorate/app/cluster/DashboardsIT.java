@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Rotation;
 import io.quorate.cli.top.TmuxConsole;
 import io.quorate.client.ScriptedNode;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * during and after one failover. The tests run in order.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Rotation.TAG)
 class DashboardsIT {
 
     private static final String SHOP_MBEAN = "Cluster,name=shop";

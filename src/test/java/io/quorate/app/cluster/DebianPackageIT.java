@@ -3,6 +3,7 @@ package io.quorate.app.cluster;
 import static io.quorate.app.cluster.PackagedService.CONFIGURATION_FILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
@@ -10,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Installs the package with dpkg in a {@link PrivateRoot}. */
+@Tag(Rotation.TAG)
 class DebianPackageIT {
 
     private static final String INSTALL_COMMAND = "dpkg --no-triggers --install /tmp/quorate.deb";

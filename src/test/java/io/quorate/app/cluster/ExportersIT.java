@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Rotation;
 import io.quorate.client.ClientTls;
 import io.quorate.http.CertificateFiles;
 import io.quorate.jmx.JmxClient;
@@ -25,10 +26,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.rmi.ssl.SslRMIClientSocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node process with Graphite, syslog and JMX over TLS enabled in its configuration file. */
+@Tag(Rotation.TAG)
 class ExportersIT {
 
     private static final int TIMEOUT_MILLIS = 90_000;

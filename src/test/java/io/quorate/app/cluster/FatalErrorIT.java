@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.Main;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,9 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the exit status of a node that runs without {@code -XX:+ExitOnOutOfMemoryError}. */
+@Tag(Rotation.TAG)
 class FatalErrorIT {
 
     /** A node that reads a thread name from standard input, then simulates an uncaught error in that thread. */

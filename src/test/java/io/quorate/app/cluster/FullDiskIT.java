@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,12 +11,14 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node whose disk is full prints the reason and exits. The other nodes keep serving clients, and the node rejoins
  * once there is free space.
  */
+@Tag(Rotation.TAG)
 class FullDiskIT {
 
     private static final int NODE_COUNT = 3;

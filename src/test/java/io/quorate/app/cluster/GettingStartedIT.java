@@ -4,6 +4,7 @@ import static io.quorate.app.cluster.DocumentedCommandShell.TIMEOUT;
 import static io.quorate.app.cluster.DocumentedCommandShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -19,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the configuration and the shell commands of docs/getting-started.md in the order shown there. The test replaces
  * only the server names and the HTTP port, and it stops or starts the test server where the page uses ssh.
  */
+@Tag(Rotation.TAG)
 class GettingStartedIT {
 
     private static final Pattern SERVER_NAME = Pattern.compile("\\b(db[123])(?::3306)?\\b");

@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -9,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the real HAProxy with the configuration from {@code docs/high-availability.md}, without TLS. */
+@Tag(Rotation.TAG)
 class HaProxyIT {
 
     private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");

@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.cluster.PlainHttp.Response;
 import io.quorate.demo.sandbox.FreePort;
 import java.io.IOException;
@@ -14,9 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows hraftd's README on one machine, with {@code quorate kv} in place of {@code hraftd}. */
+@Tag(Rotation.TAG)
 class KeyValueNodesIT {
 
     private Path folder;

@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and run in network namespaces with the kernel's default TCP settings.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class LinkHealingIT {
 
     private static final List<String> HOST_NAMES =

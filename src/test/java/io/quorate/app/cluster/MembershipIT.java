@@ -2,17 +2,20 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.cluster.Commands.Outcome;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the operator's commands: adding and removing nodes, status, leadership transfer and recovery from a lost
  * quorum.
  */
+@Tag(Rotation.TAG)
 class MembershipIT {
 
     private static final int INITIAL_MEMBER_COUNT = 3;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.Rotation;
 import io.quorate.app.migration.SampleBackend;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * address and placeholders. The test skips {@code quorate kv}, the Debian service, the import from a running
  * orchestrator and the rollback.
  */
+@Tag(Rotation.TAG)
 class MigrationRecipeIT {
 
     private static final String CONFIGURATION_FILE = "orchestrator.conf.json";

@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes that store their Raft logs in MySQL. Each has its own database and its own proxy to the server. */
+@Tag(Rotation.TAG)
 class MysqlBackendRaftClusterIT {
 
     private static final int NODE_COUNT = 3;

@@ -7,6 +7,7 @@ import static io.quorate.app.cluster.HealthApi.problemCodes;
 import static io.quorate.app.cluster.HealthApi.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that cannot start hooks reports that, and transfers leadership only to a node that can. */
+@Tag(Rotation.TAG)
 class NodeHealthIT {
 
     private static final String PROBLEM_CODE = "hooks_cannot_start";

@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose own address is spelled differently from their entry in RaftNodes. */
+@Tag(Rotation.TAG)
 class NodeNamesIT {
 
     private static final List<String> HOST_NAMES =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Rotation;
 import io.quorate.base.tls.Pem;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types the commands of docs/deployment.md, unchanged, on {@link ProductionHosts}. */
+@Tag(Rotation.TAG)
 class ProductionSetupIT {
 
     private static final Pattern STATEMENT = Pattern.compile("(?m)^for (?s:.*?)^done$|^.+$");

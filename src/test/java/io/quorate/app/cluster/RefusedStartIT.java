@@ -2,16 +2,19 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.Main;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a node refuses to start, it must exit before it creates or changes a store. */
+@Tag(Rotation.TAG)
 class RefusedStartIT {
 
     @Test

@@ -3,18 +3,21 @@ package io.quorate.app.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Replaces a lost node with a node at another address, and readmits a node that was started on a copy of another node's
  * disk. {@link CrashIT} covers an empty disk at the same address.
  */
+@Tag(Rotation.TAG)
 class ReplacementIT {
 
     /** Long enough for an isolated node to start an election. */

@@ -3,18 +3,21 @@ package io.quorate.app.cluster;
 import static io.quorate.app.cluster.PackagedService.CONFIGURATION_FILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Installs the RPM with Debian's {@code rpm} in a {@link PrivateRoot}. A stand-in package satisfies the dependencies,
  * and a stand-in for {@code systemctl} records what the scriptlets ask of systemd.
  */
+@Tag(Rotation.TAG)
 class RpmPackageIT {
 
     private static final String RPM = "rpm --force-debian ";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.kv.EtcdServer;
 import io.quorate.adapters.kv.FakeConsul;
 import io.quorate.consensus.log.shared.SharedLogs;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * JVM's default DNS cache time and the resolver's timeout all exceed the test's timeout, so the test cannot pass
  * merely because one of them expires.
  */
+@Tag(Rotation.TAG)
 class ServerLinksIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

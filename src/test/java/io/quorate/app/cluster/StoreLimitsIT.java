@@ -2,6 +2,7 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -18,9 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with a heap of 256 MB and the default limits. */
+@Tag(Rotation.TAG)
 class StoreLimitsIT {
 
     private static final String PRIMARY_KV_KEY = "mysql/master/shop";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.Rotation;
 import io.quorate.app.LocalNode;
 import io.quorate.app.OperatorClient;
 import io.quorate.app.cluster.Certificates;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts nodes from the sample configurations, overriding only the addresses, authentication and backend settings. */
+@Tag(Rotation.TAG)
 class BackendSettingsIT {
 
     private final String schema = SharedLogs.newSchemaName();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.app.LocalNode;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -17,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests reloading the configuration file on a running node. */
+@Tag(Rotation.TAG)
 class LiveConfigReloaderIT {
 
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;

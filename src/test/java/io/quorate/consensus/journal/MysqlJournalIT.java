@@ -1,10 +1,12 @@
 package io.quorate.consensus.journal;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the journal tests on each MySQL and MariaDB version that this machine can start. */
+@Tag(Rotation.TAG)
 class MysqlJournalIT {
 
     @Nested

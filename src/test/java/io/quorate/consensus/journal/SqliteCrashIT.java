@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
+import io.quorate.Rotation;
 import io.quorate.TestSeed;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,10 +19,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a writing process with SIGKILL. No acknowledged write may be lost, and no atomic write may be torn. */
+@Tag(Rotation.TAG)
 class SqliteCrashIT {
 
     private static final List<String> PERSISTENCE_IDS = List.of("one", "two", "three");

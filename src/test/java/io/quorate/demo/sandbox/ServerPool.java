@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ServerPool {
 
     /** Limits the pool, because idle servers use memory. */
-    private static final int MAX_IDLE_SERVERS = 16;
+    private static final int MAX_IDLE_SERVERS = 12;
 
     /** The most recently used come first. They are paused, because even an idle MySQL server uses CPU time. */
     private final Deque<SandboxServer> idleServers = new ArrayDeque<>();

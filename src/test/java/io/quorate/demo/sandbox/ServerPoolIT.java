@@ -2,14 +2,17 @@ package io.quorate.demo.sandbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag(Rotation.TAG)
 class ServerPoolIT {
 
     @ParameterizedTest

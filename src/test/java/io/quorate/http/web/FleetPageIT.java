@@ -10,6 +10,7 @@ import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publish
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.observe.readmodel.SampleServers;
@@ -21,12 +22,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.Keys;
 
 /** Tests the web UI's content, live updates and controls. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class FleetPageIT {
 
     private static final String HTML_INJECTION = "<img src=x onerror=window.injected=1>\"'&";

@@ -4,6 +4,7 @@ import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.control.observe.readmodel.SampleServers;
@@ -28,11 +29,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests the pages and dialogs for jobs and proxies, on a node without MySQL servers. The test plays the job's runner. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class JobsPageIT {
 
     private static final Instant NOW = WebUiNode.NOW;

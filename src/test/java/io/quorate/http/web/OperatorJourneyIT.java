@@ -2,6 +2,7 @@ package io.quorate.http.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.app.LocalNode;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /** Manages a real MySQL cluster through the web UI, as an operator would, starting with an empty installation. */
+@Tag(Rotation.TAG)
 class OperatorJourneyIT {
 
     @AutoClose

@@ -3,6 +3,7 @@ package io.quorate.setup.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code quorate prepare} on clusters that were set up by hand, while an application writes. */
+@Tag(Rotation.TAG)
 class PrepareLiveIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

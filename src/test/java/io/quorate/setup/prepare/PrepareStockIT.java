@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.Rotation;
 import io.quorate.app.LocalNode;
 import io.quorate.cli.ClientMain;
 import io.quorate.demo.sandbox.Sandbox;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code quorate prepare} on servers as they are after installation. */
+@Tag(Rotation.TAG)
 class PrepareStockIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -3,14 +3,22 @@ package io.quorate.sim.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.Patch;
+import io.quorate.sim.SeedSeries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reports an outdated patch in every build, because {@link SimulationMutationIT} runs only in the full profile. */
+/** Checks the mutants in every build, because {@link SimulationMutationIT} is a long test. */
 class MutantsTest {
+
+    /** Each of these seeds needs one of the guards, so together they are a short test of all guards. */
+    @Test
+    void theSeedsOfTheMutantsPassOnTheRealCode() {
+        assertThat(SeedSeries.run(Mutants.seeds().distinct().sorted(), 1).failureReport())
+                .isEmpty();
+    }
 
     @Test
     void everyPatchApplies() {

@@ -3,6 +3,7 @@ package io.quorate.adapters.mysql.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
@@ -26,12 +27,14 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs replication commands on a real primary and two replicas of each version. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag(Rotation.TAG)
 class ReplicationCommandsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -4,6 +4,7 @@ import static io.quorate.consensus.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.mysql.MysqlStore;
 import io.quorate.consensus.journal.shared.SharedStore;
@@ -18,9 +19,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a node leaves no handshake errors or stale locks on a backend that is paused, slow or unreachable. */
+@Tag(Rotation.TAG)
 class BackendConnectionsIT {
 
     private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.mysql.MysqlStore;
 import io.quorate.consensus.journal.shared.SharedStore;
@@ -17,11 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a backend works even if its server has unusual global defaults for session variables. */
+@Tag(Rotation.TAG)
 class BackendGlobalsIT {
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.quorate.consensus.log.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Rotation;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -11,11 +12,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the health check in conf/haproxy-backend.cfg with a real HAProxy. */
+@Tag(Rotation.TAG)
 class BackendProxyIT {
 
     @TempDir

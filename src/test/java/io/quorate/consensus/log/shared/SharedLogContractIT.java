@@ -1,13 +1,16 @@
 package io.quorate.consensus.log.shared;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.log.ReplicatedLogContract;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the {@link ReplicatedLogContract} tests on a follower, so that they also cover forwarding to the leader. */
+@Tag(Rotation.TAG)
 class SharedLogContractIT extends ReplicatedLogContract {
 
     private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);

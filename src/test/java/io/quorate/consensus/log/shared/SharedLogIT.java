@@ -6,6 +6,7 @@ import static io.quorate.consensus.log.ReplicatedLogContract.waitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.mysql.MysqlStore;
 import io.quorate.consensus.journal.shared.Lease;
@@ -32,8 +33,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Rotation.TAG)
 class SharedLogIT {
 
     private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);

@@ -2,16 +2,19 @@ package io.quorate.consensus.raft.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.raft.core.RaftSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A snapshot of 100 MB reaches an empty node while proposals continue, without causing an election. */
+@Tag(Rotation.TAG)
 class LargeSnapshotIT {
 
     private static final int WORD_COUNT = 1_000;

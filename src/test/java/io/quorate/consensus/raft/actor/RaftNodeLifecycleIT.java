@@ -3,6 +3,7 @@ package io.quorate.consensus.raft.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.raft.core.RaftSettings;
 import io.quorate.consensus.raft.core.membership.Configuration;
 import io.quorate.consensus.raft.core.membership.Member;
@@ -22,10 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that are wiped, copied, isolated, added, removed or far behind. */
+@Tag(Rotation.TAG)
 class RaftNodeLifecycleIT {
 
     @TempDir

@@ -2,6 +2,7 @@ package io.quorate.consensus.raft.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.raft.core.RaftState;
 import io.quorate.consensus.raft.core.membership.Incarnation;
 import java.io.IOException;
@@ -12,10 +13,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stopped node's journal is backed up, and the backup is restored after the node has acknowledged more entries. */
+@Tag(Rotation.TAG)
 class RolledBackStoreIT {
 
     private static final List<String> ENTRIES =

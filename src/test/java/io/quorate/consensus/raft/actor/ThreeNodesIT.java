@@ -3,6 +3,7 @@ package io.quorate.consensus.raft.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Rotation;
 import io.quorate.consensus.raft.core.log.RequestId;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -11,10 +12,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes with real actor systems, Artery on the loopback interface and SQLite journals. */
+@Tag(Rotation.TAG)
 class ThreeNodesIT {
 
     @TempDir

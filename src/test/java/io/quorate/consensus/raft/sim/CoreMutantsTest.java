@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that each mutation-testing patch still applies to the Raft source code. This test runs in every build, whereas
- * {@link RaftMutationIT} runs only in the full profile.
+ * {@link RaftMutationIT} is a long test.
  */
 class CoreMutantsTest {
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A short simulation for every build. {@link RaftSimulationIT} is the long version. */
+/** A short simulation. {@link RaftSimulationIT} is the long version. */
 class RaftSimulationTest {
 
     @Test

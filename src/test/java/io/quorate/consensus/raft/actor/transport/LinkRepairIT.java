@@ -5,6 +5,7 @@ import static io.quorate.consensus.raft.actor.transport.FaultyTcpProxy.MESSAGE_S
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.cluster.MemberStatus;
+import io.quorate.Rotation;
 import io.quorate.app.cluster.Certificates;
 import io.quorate.consensus.raft.actor.RaftNodeSettings;
 import io.quorate.consensus.raft.actor.RaftNodeSettingsFixtures;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests link repair (replacing quarantined or stalled connections between nodes) with real Artery transports. Also
  * detects changes to the Akka internals that link repair relies on.
  */
+@Tag(Rotation.TAG)
 class LinkRepairIT {
 
     private final List<TransportEndpoint> endpoints = new ArrayList<>();
