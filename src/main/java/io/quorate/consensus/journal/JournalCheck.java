@@ -12,8 +12,8 @@ public final class JournalCheck {
 
     /**
      * Commits a small write that changes nothing, through the journal's write queue. Fails with
-     * {@link io.quorate.consensus.journal.store.JournalException} if the write fails. Completes late or never if the disk or
-     * server hangs, so run only one check at a time.
+     * {@link io.quorate.consensus.journal.store.JournalException} if the write fails. Completes late or never if the
+     * disk or server hangs, so run only one check at a time.
      *
      * @param plugin the configuration path of the journal, such as {@code quorate.journal}
      */

@@ -5,8 +5,8 @@
  * <p>The plugin does not interpret events. It never repairs, skips or retries: a damaged row, a gap or a connection
  * lost during a commit causes an error that gives the location.
  *
- * <p>Read {@link io.quorate.consensus.journal.JdbcJournal} first, then {@code JournalStore} (the database interface) and
- * {@code Appender} (group commit).
+ * <p>Read {@link io.quorate.consensus.journal.JdbcJournal} first, then {@code JournalStore} (the database interface)
+ * and {@code Appender} (group commit).
  */
 @NullMarked
 package io.quorate.consensus.journal;

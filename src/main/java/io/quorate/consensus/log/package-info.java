@@ -1,8 +1,8 @@
 /**
- * The replicated log as the rest of Quorate uses it. {@link io.quorate.consensus.log.ReplicatedLog} accepts changes, provides the
- * resulting state and says whether this node is the leader. {@link io.quorate.consensus.log.NodeCluster} describes the nodes that
- * keep the log. {@link io.quorate.consensus.log.RaftLog} implements both with Raft, and {@link io.quorate.consensus.log.SingleNodeLog}
- * keeps the log of a single node in its own database.
+ * The replicated log as the rest of Quorate uses it. {@link io.quorate.consensus.log.ReplicatedLog} accepts changes,
+ * provides the resulting state and says whether this node is the leader. {@link io.quorate.consensus.log.NodeCluster}
+ * describes the nodes that keep the log. {@link io.quorate.consensus.log.RaftLog} implements both with Raft, and
+ * {@link io.quorate.consensus.log.SingleNodeLog} keeps the log of a single node in its own database.
  *
  * <p>This package does not depend on HTTP, probing or recovery rules.
  *

@@ -1,6 +1,6 @@
 /**
- * The replicated state of the Quorate nodes: the immutable {@link io.quorate.consensus.statemachine.ReplicatedState}, the sealed
- * set of {@link io.quorate.consensus.statemachine.Change}s that modify it, and their encoding.
+ * The replicated state of the Quorate nodes: the immutable {@link io.quorate.consensus.statemachine.ReplicatedState},
+ * the sealed set of {@link io.quorate.consensus.statemachine.Change}s that modify it, and their encoding.
  *
  * <p>Applying a change always returns a result and is deterministic. It uses no I/O, clock or randomness; times and IDs
  * are part of the change. This package does not depend on how changes are replicated.

@@ -8,8 +8,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Unusual global variables that every new session inherits. Unlike {@link io.quorate.demo.sandbox.UnusualGlobals}, they set
- * no timeouts, because timeouts would abort the soak's own waits and release its locks.
+ * Unusual global variables that every new session inherits. Unlike {@link io.quorate.demo.sandbox.UnusualGlobals}, they
+ * set no timeouts, because timeouts would abort the soak's own waits and release its locks.
  */
 final class SessionDefaults {
 

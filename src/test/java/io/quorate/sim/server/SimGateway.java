@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's {@link io.quorate.base.concurrent.Tasks}.
+ * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's
+ * {@link io.quorate.base.concurrent.Tasks}.
  */
 public final class SimGateway implements ServerGateway {
 

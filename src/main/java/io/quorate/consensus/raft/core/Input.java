@@ -59,8 +59,8 @@ public sealed interface Input {
 
     /**
      * A leader's snapshot was completely received, verified and stored. The core responds with a
-     * {@link io.quorate.consensus.raft.core.log.Write.Install} and {@link Output#snapshotToRestore}, or ignores the snapshot if
-     * it is outdated.
+     * {@link io.quorate.consensus.raft.core.log.Write.Install} and {@link Output#snapshotToRestore}, or ignores the
+     * snapshot if it is outdated.
      */
     record SnapshotReceived(SnapshotMeta snapshot) implements Input {}
 

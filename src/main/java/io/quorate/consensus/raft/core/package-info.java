@@ -6,8 +6,8 @@
  *
  * <p>The core uses no clock, random source, disk, network, thread or logger; the caller passes in the time and a seed.
  * Entries are opaque bytes. {@link io.quorate.consensus.raft.core.log} holds the log and the durable state,
- * {@link io.quorate.consensus.raft.core.membership} the cluster membership, and {@link io.quorate.consensus.raft.core.message} the messages
- * between nodes.
+ * {@link io.quorate.consensus.raft.core.membership} the cluster membership, and
+ * {@link io.quorate.consensus.raft.core.message} the messages between nodes.
  *
  * <p>Read {@link io.quorate.consensus.raft.core.Input} and {@link io.quorate.consensus.raft.core.Output} first.
  */

@@ -5,7 +5,8 @@
  * <p>This package reads no clock, does no I/O, keeps no state and imports only {@code model} and {@code config.keys}. The
  * caller passes in the history of earlier probes as an {@link io.quorate.control.diagnose.analysis.AnalysisMemory}.
  *
- * <p>Start with {@link io.quorate.control.diagnose.analysis.Analyzer}, then {@link io.quorate.control.diagnose.analysis.Rules}.
+ * <p>Start with {@link io.quorate.control.diagnose.analysis.Analyzer}, then
+ * {@link io.quorate.control.diagnose.analysis.Rules}.
  */
 @NullMarked
 package io.quorate.control.diagnose.analysis;

@@ -4,7 +4,8 @@
  *
  * <p>This package changes neither servers nor the replicated state, and does not depend on JSON or HTTP.
  *
- * <p>Start with {@link io.quorate.control.observe.readmodel.ReadModel}, then {@link io.quorate.control.observe.readmodel.FleetView}.
+ * <p>Start with {@link io.quorate.control.observe.readmodel.ReadModel}, then
+ * {@link io.quorate.control.observe.readmodel.FleetView}.
  */
 @NullMarked
 package io.quorate.control.observe.readmodel;

@@ -3,7 +3,8 @@
  * replica. Unknown values are {@code null}, times are ISO 8601 in UTC, and servers are named {@code host:port}.
  *
  * <p>These classes use no HTTP, actors or clock. Start with {@link io.quorate.service.api.v2.DocumentCodec} and
- * {@link io.quorate.service.api.v2.InstanceDocument}. {@link io.quorate.service.api.v2.Schemas} generates the OpenAPI schemas.
+ * {@link io.quorate.service.api.v2.InstanceDocument}. {@link io.quorate.service.api.v2.Schemas} generates the OpenAPI
+ * schemas.
  */
 @NullMarked
 package io.quorate.service.api.v2;

@@ -3,7 +3,8 @@
  *
  * <p>This package uses no network, disk or clock. The caller passes in the time and sends the chunks.
  *
- * <p>Read {@link io.quorate.consensus.raft.core.transfer.ChunkSender} and {@link io.quorate.consensus.raft.core.transfer.ChunkReceiver}.
+ * <p>Read {@link io.quorate.consensus.raft.core.transfer.ChunkSender} and
+ * {@link io.quorate.consensus.raft.core.transfer.ChunkReceiver}.
  */
 @NullMarked
 package io.quorate.consensus.raft.core.transfer;

@@ -6,8 +6,8 @@ import io.quorate.control.act.operations.plan.provision.ErasePermit;
 import java.util.Optional;
 
 /**
- * The only check that admits a {@link io.quorate.control.act.operations.plan.DestructiveStep}. It runs twice: when the operation is
- * planned, and on a new reading just before the destructive statement or hook.
+ * The only check that admits a {@link io.quorate.control.act.operations.plan.DestructiveStep}. It runs twice: when the
+ * operation is planned, and on a new reading just before the destructive statement or hook.
  *
  * @param planned the reading from which the request got its permit, unless it has one from an earlier attempt
  */

@@ -23,7 +23,8 @@ import java.util.function.Function;
  * </ol>
  *
  * <p>Postponed replicas, such as those with a configured delay, move after all others.
- * {@link io.quorate.control.act.operations.plan.move.RelocateReplicas} decides whether a move is allowed and which method it uses.
+ * {@link io.quorate.control.act.operations.plan.move.RelocateReplicas} decides whether a move is allowed and which
+ * method it uses.
  */
 public final class IntermediatePlanner implements RelocationPlanner {
 
