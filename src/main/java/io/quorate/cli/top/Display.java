@@ -12,6 +12,7 @@ import io.quorate.cli.output.Style;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The terminal in full-screen mode. The terminal's previous state is restored by {@code close}, or when a signal ends
@@ -19,11 +20,19 @@ import java.util.Optional;
  */
 final class Display implements AutoCloseable {
 
+    private final AtomicBoolean isResizeSignalled = new AtomicBoolean();
     private final TerminalScreen screen;
 
     Display() throws IOException {
         screen = new TerminalScreen(
-                new UnixTerminal(System.in, System.out, StandardCharsets.UTF_8, CtrlCBehaviour.TRAP));
+                new UnixTerminal(System.in, System.out, StandardCharsets.UTF_8, CtrlCBehaviour.TRAP) {
+                    // Lanterna measures the terminal by moving the cursor. On the signal's thread, that would
+                    // misplace the text that is being drawn.
+                    @Override
+                    protected void registerTerminalResizeListener(Runnable measureSize) throws IOException {
+                        super.registerTerminalResizeListener(() -> isResizeSignalled.set(true));
+                    }
+                });
         screen.startScreen();
         screen.setCursorPosition(null);
     }
@@ -33,8 +42,17 @@ final class Display implements AutoCloseable {
         return Optional.ofNullable(screen.pollInput());
     }
 
-    boolean wasResized() {
-        return screen.doResizeIfNecessary() != null;
+    /** If this returns true, the caller must draw again. */
+    boolean wasResized() throws IOException {
+        if (!isResizeSignalled.getAndSet(false)) {
+            return false;
+        }
+        // Measuring tells the screen its new size.
+        screen.getTerminal().getTerminalSize();
+        screen.doResizeIfNecessary();
+        // A terminal that has shrunk and grown again has its old size, but has lost text.
+        screen.clear();
+        return true;
     }
 
     TerminalSize size() {

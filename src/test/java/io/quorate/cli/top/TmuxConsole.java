@@ -27,18 +27,23 @@ public final class TmuxConsole implements AutoCloseable {
 
     /** @param variables environment variables for the client, each as {@code NAME=value} */
     public TmuxConsole(Path folder, String... variables) throws IOException {
+        this("io.quorate.cli.ClientMain top", folder, variables);
+    }
+
+    /** @param program a main class and its arguments */
+    TmuxConsole(String program, Path folder, String... variables) throws IOException {
         Path directory = Files.createTempDirectory(folder, "");
         socket = directory.resolve("s");
         Path script = Files.writeString(directory.resolve("run"), """
                 before=$(stty -g)
                 env -u NO_COLOR "$@" '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' \
                 -Dquorate.client.terminal=true -Dquorate.client.keyboard=true -Dquorate.client.unicode=true \
-                io.quorate.cli.ClientMain top
+                %s
                 echo "exit=$?"
                 [ "$before" = "$(stty -g)" ] && echo restored
                 sleep 120
                 """.formatted(
-                        System.getProperty("java.home"), System.getProperty("java.class.path")));
+                        System.getProperty("java.home"), System.getProperty("java.class.path"), program));
         runTmux(List.of("new-session", "-d", "-x", "" + COLUMNS, "-y", "40", "sh", script.toString()), variables);
     }
 
