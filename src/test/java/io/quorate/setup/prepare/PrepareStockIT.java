@@ -133,6 +133,8 @@ class PrepareStockIT {
                 1,
                 "DetectClusterAliasQuery",
                 "SELECT 'shop'"));
+        // Uptime has whole seconds, so readiness can alternate while it still counts a restart as recent.
+        await().atMost(TIMEOUT).until(() -> servers.stream().allMatch(server -> uptimeSeconds(server) >= 10));
         try (LocalNode node = LocalNode.withSeeds(List.of(servers.get(0).key()), settings)) {
             awaitLosslessAndReady(node);
             client(node, "readiness", "shop");
@@ -142,6 +144,11 @@ class PrepareStockIT {
         }
         assertThat(prepare.on(servers, "--admin-user", "admin").expect(0).statements())
                 .isEmpty();
+    }
+
+    private static long uptimeSeconds(SandboxServer server) {
+        return Long.parseLong(
+                server.queryColumn("SHOW GLOBAL STATUS LIKE 'Uptime'", "Value").orElseThrow());
     }
 
     private static void awaitLosslessAndReady(LocalNode node) {
