@@ -249,7 +249,7 @@ public final class Mutants {
                     545,
                     "loss::checkExported"),
             withoutGateCheck(
-                    "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 271, "loss::checkDonor"),
+                    "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 294, "loss::checkDonor"),
             new Mutant(
                     "The gate does not run again before the destructive statement",
                     Invariant.ERASED_SERVER_UNUSED,
