@@ -70,6 +70,7 @@ public final class NodeClassPath {
                 "-XX:SharedArchiveFile=" + archive,
                 "-Xshare:auto",
                 "-Xlog:cds=off",
+                "-Xlog:cds+dynamic=off",
                 "-cp",
                 classPath + ":" + TARGET.resolve("quorate-demo.jar"));
     }
