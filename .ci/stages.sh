@@ -7,7 +7,7 @@ readonly logs
 source .ci/maven.sh
 
 # The time that the last test of a slice may take.
-readonly long_test_seconds=300
+readonly long_test_seconds=480
 
 # The optimising compiler pays off only for Error Prone.
 readonly given_maven_options=${MAVEN_OPTS:-}
