@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.ClusterChange;
@@ -121,6 +122,24 @@ class SuspendedGuaranteeTest {
             assertThat(sim.servers()).allMatch(server -> server.hasRowOf(write));
             assertThat(sim.tags("db1")).doesNotContainKey(ReservedTags.WAS_WRITABLE_TAG);
             assertThat(criticalFindings(sim)).isEmpty();
+        });
+    }
+
+    /** A known issue: the failover should succeed. Reverse the assertions when it does. */
+    @Test
+    void expectedFailureANewLeaderTrustsItsProbeFromBeforeTheGuarantee() {
+        Simulation.run(sim -> {
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 30);
+            sim.addCluster("db1", "db2", "db3");
+            sim.start();
+            sim.await("the guarantee", () -> isGuaranteed(sim));
+
+            sim.faults().kill("db1");
+            sim.faults().crashLeader(Duration.ofSeconds(20));
+
+            assertRefused(sim);
+            assertThat(isGuaranteed(sim)).isTrue();
         });
     }
 
