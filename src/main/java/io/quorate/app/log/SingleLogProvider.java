@@ -51,7 +51,7 @@ public final class SingleLogProvider implements LogProvider {
             ready = log.ready().thenCompose(replayed -> watch.start());
             var unused = guardian.getSystem().getWhenTerminated().thenRun(watch::stop);
         }
-        log.attach(guardian.spawn(log.behavior(), "log"));
+        guardian.spawn(log.behavior(), "log");
     }
 
     @Override

@@ -15,7 +15,7 @@ public record WarmUpLogProvider(String node, SingleNodeLog log) implements LogPr
 
     @Override
     public void open(ActorContext<?> guardian) {
-        log.attach(guardian.spawn(log.behavior(), "log"));
+        guardian.spawn(log.behavior(), "log");
     }
 
     @Override

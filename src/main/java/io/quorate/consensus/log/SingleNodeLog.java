@@ -3,6 +3,7 @@ package io.quorate.consensus.log;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -107,14 +108,12 @@ public final class SingleNodeLog implements ReplicatedLog {
         this(nodeName, clock, StoreQuota.configured(0));
     }
 
-    /** The actor that owns the journal. Spawn it once, then pass it to {@link #attach}. */
+    /** The actor that owns the journal. Spawn it once. It takes proposals before the node becomes the leader. */
     public Behavior<Command> behavior() {
-        return new Writer();
-    }
-
-    /** Sets the actor that receives proposals. */
-    public void attach(ActorRef<Command> actorRef) {
-        actor = Optional.of(actorRef);
+        return Behaviors.setup(context -> {
+            actor = Optional.of(context.getSelf());
+            return new Writer();
+        });
     }
 
     /** Completes with the state when the journal has been replayed, or fails with the reason. */

@@ -36,7 +36,7 @@ class SingleNodeLogContractTest extends ReplicatedLogContract {
                 .withFallback(ConfigFactory.load());
         system = ActorSystem.create(
                 Behaviors.setup(context -> {
-                    log.attach(context.spawn(log.behavior(), "log"));
+                    context.spawn(log.behavior(), "log");
                     return Behaviors.empty();
                 }),
                 AkkaSettings.SYSTEM,

@@ -190,7 +190,7 @@ class SingleNodeLogTest {
         ActorTestKit testKit = ActorTestKit.create("log", config());
         SingleNodeLog log = new SingleNodeLog("n1", CLOCK);
         try {
-            log.attach(testKit.spawn(log.behavior()));
+            testKit.spawn(log.behavior());
             await(log.ready());
             action.accept(log);
         } finally {
