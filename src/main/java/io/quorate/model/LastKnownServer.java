@@ -168,8 +168,17 @@ public record LastKnownServer(
                     semiSync.isLossless());
         }
 
+        /** The status of an older probe remains valid only if the settings are the same. */
+        public SemiSync applyTo(SemiSync probed) {
+            return equals(of(probed)) ? probed : toSemiSync(probed.sourceClients());
+        }
+
         /** Reports semi-sync as inactive, because the server may have fallen back to asynchronous replication since. */
         SemiSync toSemiSync() {
+            return toSemiSync(0);
+        }
+
+        private SemiSync toSemiSync(int sourceClients) {
             return new SemiSync(
                     isAvailable,
                     sourceEnabled,
@@ -177,7 +186,7 @@ public record LastKnownServer(
                     timeout,
                     waitForReplicas,
                     waitsWithoutReplicas,
-                    0,
+                    sourceClients,
                     0,
                     replicaEnabled,
                     false,

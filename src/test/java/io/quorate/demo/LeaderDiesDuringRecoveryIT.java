@@ -58,7 +58,6 @@ class LeaderDiesDuringRecoveryIT {
             DemoNode leader = demoNodes.awaitLeader();
             DemoNodes.await("not every node has discovered the topology", () -> clusterKnownToAllNodes(demoNodes));
             DemoServers.awaitLossless(demoNodes, servers.primary());
-            awaitSemiSyncSeenByAllNodes(demoNodes, servers.primary());
             servers.primary().execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
             servers.awaitCaughtUp(TIMEOUT);
 
@@ -72,17 +71,6 @@ class LeaderDiesDuringRecoveryIT {
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(diagnostics(demoNodes), e);
             }
-        }
-    }
-
-    /** A failure before that is a known issue; see the expected failure in {@code SuspendedGuaranteeTest}. */
-    private static void awaitSemiSyncSeenByAllNodes(DemoNodes demoNodes, SandboxServer primary)
-            throws InterruptedException {
-        for (DemoNode node : demoNodes.nodes()) {
-            DemoNodes.await(
-                    node.id() + " has not seen semi-sync on the primary",
-                    () -> node.get("api/v2/instances/" + primary.key())
-                            .filter(server -> server.findPath("isSourceEnabled").asBoolean()));
         }
     }
 

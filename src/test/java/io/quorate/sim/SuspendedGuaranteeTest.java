@@ -125,10 +125,11 @@ class SuspendedGuaranteeTest {
         });
     }
 
-    /** A known issue: the failover should succeed. Reverse the assertions when it does. */
-    @Test
-    void expectedFailureANewLeaderTrustsItsProbeFromBeforeTheGuarantee() {
+    @ParameterizedTest
+    @CsvSource({"MYSQL", "MARIADB"})
+    void aNewLeaderFailsOverAlthoughItsProbePredatesTheGuarantee(Flavor flavor) {
         Simulation.run(sim -> {
+            sim.setFlavor(flavor);
             RecommendedConfiguration.applyTo(sim);
             sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 30);
             sim.addCluster("db1", "db2", "db3");
@@ -138,8 +139,9 @@ class SuspendedGuaranteeTest {
             sim.faults().kill("db1");
             sim.faults().crashLeader(Duration.ofSeconds(20));
 
-            assertRefused(sim);
-            assertThat(isGuaranteed(sim)).isTrue();
+            sim.sleep(SEVERAL_ATTEMPTS);
+            assertThat(sim.recoveries())
+                    .anyMatch(recovery -> recovery.result().orElseThrow().isSuccessful());
         });
     }
 

@@ -16,6 +16,7 @@ import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +44,10 @@ public final class LastKnownTopology {
     private final BiFunction<Instance, Instant, LastKnownServer> toRecord;
     private final Consumer<LastKnownServer> onRecordStored;
     private final Map<InstanceKey, LastKnownServer> pendingRecords = new ConcurrentHashMap<>();
+
+    /** The servers whose record has changed since this node's last successful probe of them. */
+    private final Set<InstanceKey> recordedSinceProbe = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean isWriting = new AtomicBoolean();
     private volatile FleetState appliedFleet = FleetState.EMPTY;
 
@@ -65,7 +70,10 @@ public final class LastKnownTopology {
         FleetState previousFleet = appliedFleet;
         if (state.fleet() != previousFleet) {
             appliedFleet = state.fleet();
-            state.fleet().recordedSince(previousFleet).forEach(onRecordStored);
+            state.fleet().recordedSince(previousFleet).forEach(record -> {
+                recordedSinceProbe.add(record.key());
+                onRecordStored.accept(record);
+            });
             writeNextBatch();
         }
     }
@@ -82,7 +90,13 @@ public final class LastKnownTopology {
                     ? storedRecord.fillInObservation(observation)
                     : observation;
         }
+        if (observation.failure().isPresent()) {
+            return withNewerSemiSync(observation, server);
+        }
         if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
+            if (!observation.isProbeRunning()) {
+                recordedSinceProbe.remove(observation.key());
+            }
             // A follower converts the probe too, because that also tells its connections the server's identity.
             LastKnownServer currentRecord =
                     toRecord.apply(server, observation.lastSeen().orElseThrow());
@@ -94,6 +108,24 @@ public final class LastKnownTopology {
             }
         }
         return observation;
+    }
+
+    /**
+     * Another node may have seen a failed primary later than this one, with other semi-sync settings. Its record counts
+     * as newer only if both the clocks and the order of events on this node say so.
+     */
+    private Observation withNewerSemiSync(Observation observation, Instance server) {
+        LastKnownServer stored = log.state().fleet().lastKnown().get(observation.key());
+        boolean isNewer = stored != null
+                && !server.isReplica()
+                && !stored.profile().isReadOnly()
+                && recordedSinceProbe.contains(observation.key())
+                && observation.lastSeen().filter(stored.seenAt()::isAfter).isPresent()
+                && stored.identity().id().equals(ServerIdentity.of(server).id());
+        return stored != null && isNewer
+                ? observation.withInstance(
+                        server.withSemiSync(stored.profile().semiSync().applyTo(server.semiSync())))
+                : observation;
     }
 
     /** Updates the server's role tag, and returns whether the current record should now replace the stored one. */

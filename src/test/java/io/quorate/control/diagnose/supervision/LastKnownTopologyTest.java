@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.StateCodec;
 import io.quorate.control.observe.readmodel.FakeLog;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LastKnownTopologyTest {
 
@@ -60,5 +63,30 @@ class LastKnownTopologyTest {
 
         log.propose(new FleetChange.Forget(List.of(DB2), Topologies.NOW));
         assertThat(observe("db2 never-probed refused").instance()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, false, true", "-5, false, false", "5, true, false"})
+    void storedSemiSyncReplacesOnlyAnOlderProbe(int secondsLater, boolean isStoredBeforeProbe, boolean isUsed) {
+        discover();
+        Observation probed = observe("db2");
+        Instance server = probed.instance().orElseThrow();
+        LastKnownServer enabled = LastKnownServer.of(
+                server.withSemiSync(server.semiSync().withSourceEnabled()),
+                probed.lastSeen().orElseThrow().plusSeconds(secondsLater),
+                List.of(),
+                List.of());
+        log.propose(new FleetChange.RecordServers(List.of(enabled)));
+        lastKnownTopology.onApplied(log.state());
+        if (isStoredBeforeProbe) {
+            observe("db2");
+            // A follower's probe leaves the record as it is.
+            log.propose(new FleetChange.RecordServers(List.of(enabled)));
+        }
+
+        Observation failed = lastKnownTopology.recordOrFillIn(
+                probed.failed(observe("db2 refused").failure().orElseThrow(), Topologies.NOW, Topologies.NOW));
+
+        assertThat(failed.instance().orElseThrow().semiSync().sourceEnabled()).isEqualTo(isUsed);
     }
 }
