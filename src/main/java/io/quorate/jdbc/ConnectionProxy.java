@@ -8,11 +8,18 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Connection} that the application gets. */
 final class ConnectionProxy extends JdbcProxy {
+
+    private static final Set<Integer> ISOLATION_LEVELS = Set.of(
+            Connection.TRANSACTION_READ_UNCOMMITTED,
+            Connection.TRANSACTION_READ_COMMITTED,
+            Connection.TRANSACTION_REPEATABLE_READ,
+            Connection.TRANSACTION_SERIALIZABLE);
 
     private final Session session;
 
@@ -32,6 +39,7 @@ final class ConnectionProxy extends JdbcProxy {
                 StatementProxy.create(session, (Connection) self, call);
             case "getAutoCommit" -> session.isAutoCommit();
             case "isReadOnly" -> session.isReadOnly();
+            case "getNetworkTimeout" -> session.networkTimeoutMillis();
             case "isClosed" -> session.isClosed();
             case "isValid" -> isValid(call.first(Integer.class));
             case "getMetaData" -> new MetaData((Connection) self).as(DatabaseMetaData.class);
@@ -40,7 +48,7 @@ final class ConnectionProxy extends JdbcProxy {
             case "unwrap" -> session.unwrap(link -> call.on(link.connection(), Object.class));
             default -> {
                 if (call.returnType() != void.class) {
-                    yield session.query(link -> call.on(link.connection()));
+                    yield session.queryAnyServer(link -> call.on(link.connection()));
                 }
                 change(call);
                 yield null;
@@ -63,23 +71,19 @@ final class ConnectionProxy extends JdbcProxy {
             case "setAutoCommit" -> session.setAutoCommit(call.first(Boolean.class));
             case "setReadOnly" -> session.setReadOnly(call.first(Boolean.class));
             case "setClientInfo" -> setClientInfo(call);
-            case "setNetworkTimeout" -> setNetworkTimeout(call);
-            // Connector/J would restore settings at the end of a request, without the session knowing.
-            case "beginRequest", "endRequest" -> {}
-            case "clearWarnings" -> {
-                var unused = session.applyIfConnected(Connection::clearWarnings);
-            }
-            default -> session.set(call.name(), connection -> call.on(connection));
+            case "setNetworkTimeout" -> session.setNetworkTimeout((Integer) Objects.requireNonNull(call.argument(1)));
+            case "setCatalog", "setSchema" -> session.setDatabase(call);
+            // These are not passed on, because the wrapped driver might restore settings without the session knowing.
+            case "beginRequest" -> session.beginRequest();
+            case "endRequest" -> session.endRequest();
+            case "clearWarnings" -> session.clearWarnings();
+            default ->
+                session.set(
+                        call.name(),
+                        link -> call.on(link.connection()),
+                        /* isValid= */ call.name().equals("setTransactionIsolation")
+                                && ISOLATION_LEVELS.contains(call.first(Integer.class)));
         }
-    }
-
-    /**
-     * Connector/J sets the timeout through the executor. HikariCP's executor runs such tasks out of order, unless the URL
-     * begins with {@code jdbc:mysql}.
-     */
-    private void setNetworkTimeout(Invocation call) throws SQLException {
-        Invocation direct = call.withFirst((Executor) Runnable::run);
-        session.set(call.name(), connection -> direct.on(connection));
     }
 
     private boolean isValid(int seconds) throws SQLException {
@@ -90,12 +94,14 @@ final class ConnectionProxy extends JdbcProxy {
     }
 
     private @Nullable Object inTransaction(Invocation call) throws SQLException {
-        return session.execute(SqlEffect.of(SqlEffect.Kind.WRITE), link -> call.on(link.connection()));
+        return session.execute(
+                SqlEffect.of(SqlEffect.Kind.WRITE, SqlEffect.Trait.USES_SAVEPOINT), link -> call.on(link.connection()));
     }
 
     private @Nullable SQLWarning warnings() throws SQLException {
         @Nullable SQLWarning[] warnings = {null};
-        var unused = session.applyIfConnected(connection -> warnings[0] = connection.getWarnings());
+        var unused =
+                session.applyIfConnected(link -> warnings[0] = link.connection().getWarnings());
         return warnings[0];
     }
 
@@ -103,7 +109,7 @@ final class ConnectionProxy extends JdbcProxy {
     private void setClientInfo(Invocation call) throws SQLClientInfoException {
         try {
             Object key = List.of(call.name(), call.argumentCount() == 2 ? call.first(String.class) : "");
-            session.set(key, connection -> call.on(connection));
+            session.set(key, link -> call.on(link.connection()), /* isValid= */ true);
         } catch (SQLException e) {
             throw new SQLClientInfoException(e.getMessage(), e.getSQLState(), Map.of(), e);
         }
@@ -132,10 +138,13 @@ final class ConnectionProxy extends JdbcProxy {
             if (call.name().equals("unwrap")) {
                 return session.unwrap(link -> call.on(link.connection().getMetaData()));
             }
+            if (call.returnType() != ResultSet.class) {
+                return session.queryAnyServer(link -> call.on(link.connection().getMetaData()));
+            }
             return session.query(link -> {
                 Object result = call.on(link.connection().getMetaData());
                 return result instanceof ResultSet rows
-                        ? ResultProxy.of(session, link, rows, null, () -> {}, () -> {})
+                        ? ResultProxy.of(session, link, SqlEffect.Kind.NEUTRAL, rows, null, () -> {}, () -> {})
                         : result;
             });
         }

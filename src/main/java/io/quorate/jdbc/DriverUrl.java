@@ -113,6 +113,11 @@ final class DriverUrl {
         return vendor.equals("mariadb");
     }
 
+    /** Whether every version of the wrapped driver tells a MySQL server about {@code setReadOnly}. */
+    boolean enforcesReadOnly() {
+        return !isMariaDb() && !setsVendorProperty("readOnlyPropagatesToServer");
+    }
+
     String vendorUrl(ServerKey server) {
         return "jdbc:" + vendor + "://" + server.toUriAuthority() + "/" + database
                 + (vendorQuery.isEmpty() ? "" : "?" + String.join("&", vendorQuery));

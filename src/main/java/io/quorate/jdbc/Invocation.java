@@ -52,10 +52,9 @@ final class Invocation {
         return arguments[0] == object;
     }
 
-    Invocation withFirst(Object argument) {
-        @Nullable Object[] changed = arguments.clone();
-        changed[0] = argument;
-        return new Invocation(method, changed);
+    @Nullable
+    Object argument(int index) {
+        return index < arguments.length ? arguments[index] : null;
     }
 
     boolean hasStream() {

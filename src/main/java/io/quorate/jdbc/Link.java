@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,11 @@ final class Link {
         WRITER,
         READER,
         /** Only asks whether a seed is writable. */
-        SEED
+        SEED;
+
+        Role other() {
+            return this == WRITER ? READER : WRITER;
+        }
     }
 
     /** Opens the connection of a link, and sets the link's {@link #onAbort} before it can block. */
@@ -27,22 +32,44 @@ final class Link {
         Connection connect(Link link) throws SQLException;
     }
 
+    @FunctionalInterface
+    interface RowReader<T> {
+        T read(ResultSet rows) throws SQLException;
+    }
+
     /** MariaDB's ER_CONNECTION_KILLED and MySQL's ER_SESSION_WAS_KILLED, whose SQL states are not of class 08. */
     private static final Set<Integer> KILLED_CODES = Set.of(1927, 3169);
 
     final ServerKey server;
     final Role role;
+    final LinkSockets sockets = new LinkSockets();
+    final Pins pins = new Pins();
 
-    /** The running calls, transactions and streamed results. This field and the next three are guarded by the router. */
+    /** Whether the last statement's result has arrived. An earlier one no longer occupies the connection. */
+    volatile AtomicBoolean hasWholeResult = new AtomicBoolean(true);
+
+    /** Set by the connector. */
+    ServerStatus status = ServerStatus.HIDDEN;
+
+    /** Set by the connector. Either wrapped driver can talk to either kind of server. */
+    boolean isMariaDbServer;
+
+    /** The value of {@code LAST_INSERT_ID()} before the connection's own writes. */
+    String assignedInsertId = "0";
+
+    /** The running calls, transactions and streamed results. This field and the next four are guarded by the router. */
     int uses;
 
     boolean isCommitting;
     boolean mayRebalance;
 
+    /** Whether its present work began during a hold. */
+    boolean hasPassedHold;
+
     /** Whether the link was opened to a successor, and has had no work yet. */
     boolean isStandby;
 
-    /** Whether to ask the server for {@code read_only} before the next work. Only the router clears this field. */
+    /** Whether to check the link before its next work. A writer must then be found writable. */
     volatile boolean needsCheck = true;
 
     /** The last of the session's settings that the connection has. Only the session uses this field. */
@@ -54,7 +81,6 @@ final class Link {
     private final AtomicReference<@Nullable String> abortReason = new AtomicReference<>();
     private volatile Runnable aborter = () -> {};
     private volatile @Nullable Connection connection;
-    private boolean hasInsertId;
 
     Link(ServerKey server, Role role) {
         this.server = server;
@@ -99,10 +125,11 @@ final class Link {
     /** Returns whether the error means that the connection is lost, and aborts the link if so. */
     boolean isLostBy(SQLException error) {
         Connection current = connection;
-        String state = String.valueOf(error.getSQLState());
+        SQLException cause = SqlErrors.serverError(error);
+        String state = String.valueOf(cause.getSQLState());
         // Connector/J also reports 08003 for a rollback with autocommit on.
         boolean isLost =
-                (state.startsWith("08") && !state.equals("08003")) || KILLED_CODES.contains(error.getErrorCode());
+                (state.startsWith("08") && !state.equals("08003")) || KILLED_CODES.contains(cause.getErrorCode());
         try {
             isLost |= current != null && current.isClosed();
         } catch (SQLException e) {
@@ -118,18 +145,58 @@ final class Link {
         return ask("@@global.read_only IN (0, 'OFF')");
     }
 
-    /** Whether a statement on this connection has generated an ID. */
-    boolean hasInsertId() throws SQLException {
-        hasInsertId = hasInsertId || ask("LAST_INSERT_ID() <> 0");
-        return hasInsertId;
+    boolean isStreaming() {
+        return !hasWholeResult.get();
     }
 
-    private boolean ask(String condition) throws SQLException {
-        // The explicit limit overrides the session's sql_select_limit.
-        try (Statement statement = connection().createStatement();
-                ResultSet result = statement.executeQuery("SELECT " + condition + " LIMIT 1")) {
-            return result.next() && result.getBoolean(1);
+    /** The {@link ServerStatus} after a successful statement. */
+    int flags() {
+        return isStreaming() ? ServerStatus.UNKNOWN : status.flags().getAsInt();
+    }
+
+    /** An error carries no status. This statement fetches it, and leaves the warnings as they are. */
+    int askForFlags() {
+        try {
+            if (flags() != ServerStatus.UNKNOWN) {
+                execute("SHOW WARNINGS LIMIT 1");
+            }
+            return flags();
+        } catch (SQLException e) {
+            var unused = isLostBy(e);
+            return ServerStatus.UNKNOWN;
         }
+    }
+
+    boolean ask(String condition) throws SQLException {
+        return select(condition, row -> row.getBoolean(1));
+    }
+
+    <T> T select(String columns, RowReader<T> reader) throws SQLException {
+        // The explicit limit overrides the session's sql_select_limit.
+        return query("SELECT " + columns + " LIMIT 1", rows -> {
+            var unused = rows.next();
+            return reader.read(rows);
+        });
+    }
+
+    <T> T query(String sql, RowReader<T> reader) throws SQLException {
+        try (Statement statement = ownStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            return reader.read(rows);
+        }
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Statement statement = ownStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private Statement ownStatement() throws SQLException {
+        Statement statement = connection().createStatement();
+        statement.setFetchSize(0);
+        statement.setEscapeProcessing(false);
+        return statement;
     }
 
     void addOwner() {

@@ -10,7 +10,7 @@ public final class MariaDbSocketFactory extends SocketFactory {
 
     @Override
     public Socket createSocket() {
-        return VendorConnector.newSocket();
+        return LinkSockets.newSocket();
     }
 
     @Override

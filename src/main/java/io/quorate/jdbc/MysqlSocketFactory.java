@@ -9,6 +9,6 @@ public final class MysqlSocketFactory extends StandardSocketFactory {
 
     @Override
     protected Socket createSocket(PropertySet properties) {
-        return VendorConnector.newSocket();
+        return LinkSockets.newSocket(properties);
     }
 }

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,20 +36,22 @@ public final class QuorateDriver implements Driver {
                 : null;
     }
 
-    /** @param loginSeconds limits the wait for a usable server, unless it is 0 */
+    /** @param loginSeconds limits the whole call, unless it is 0 */
     static Connection open(String text, Properties properties, int loginSeconds) throws SQLException {
+        long start = System.nanoTime();
         DriverUrl url = new DriverUrl(text, properties);
         Link.Connector connector = new VendorConnector(url);
         RouteFeed feed = RouteFeed.acquire(url.nodes());
         Router router;
         try {
-            router = feed.awaitRouter(!url.seeds().isEmpty());
+            router = feed.awaitRouter(!url.seeds().isEmpty(), loginSeconds);
         } catch (SQLException e) {
             feed.release();
             throw e;
         }
-        Duration loginLimit = Duration.ofSeconds(loginSeconds);
-        Duration limit = loginSeconds > 0 && loginLimit.compareTo(url.waitLimit()) < 0 ? loginLimit : url.waitLimit();
+        Duration limit = loginSeconds <= 0
+                ? Duration.ZERO
+                : Duration.ofNanos(Math.max(1, TimeUnit.SECONDS.toNanos(loginSeconds) - (System.nanoTime() - start)));
         return ConnectionProxy.of(Session.open(url, router, connector, limit, feed::release));
     }
 

@@ -10,6 +10,7 @@ final class ResultProxy extends JdbcProxy {
 
     private final Session session;
     private final Link link;
+    private final SqlEffect.Kind statementKind;
     private final ResultSet rows;
     private final @Nullable Statement statement;
     private final Runnable onEnd;
@@ -18,12 +19,14 @@ final class ResultProxy extends JdbcProxy {
     private ResultProxy(
             Session session,
             Link link,
+            SqlEffect.Kind statementKind,
             ResultSet rows,
             @Nullable Statement statement,
             Runnable onEnd,
             Runnable onClose) {
         this.session = session;
         this.link = link;
+        this.statementKind = statementKind;
         this.rows = rows;
         this.statement = statement;
         this.onEnd = onEnd;
@@ -34,11 +37,12 @@ final class ResultProxy extends JdbcProxy {
     static ResultSet of(
             Session session,
             Link link,
+            SqlEffect.Kind statementKind,
             ResultSet rows,
             @Nullable Statement statement,
             Runnable onEnd,
             Runnable onClose) {
-        return new ResultProxy(session, link, rows, statement, onEnd, onClose).as(ResultSet.class);
+        return new ResultProxy(session, link, statementKind, rows, statement, onEnd, onClose).as(ResultSet.class);
     }
 
     @Override
@@ -47,6 +51,11 @@ final class ResultProxy extends JdbcProxy {
         return switch (call.name()) {
             case "getStatement" -> statement;
             case "insertRow", "updateRow", "deleteRow" -> onSameLink(SqlEffect.Kind.WRITE, call);
+            case "unwrap" -> {
+                Object unwrapped = read(call);
+                session.pinUnwrapped(link);
+                yield unwrapped;
+            }
             case "close" -> close();
             case "refreshRow" -> onSameLink(SqlEffect.Kind.READ, call);
             default -> read(call);
@@ -63,7 +72,7 @@ final class ResultProxy extends JdbcProxy {
             return result;
         } catch (SQLException e) {
             // Connector/J reports some failures of a streamed result as general errors.
-            throw !isNext && isUsageError(e, link) ? e : session.explain(e, link);
+            throw !isNext && isUsageError(e, link) ? e : session.explain(e, statementKind, link);
         }
     }
 
@@ -82,7 +91,7 @@ final class ResultProxy extends JdbcProxy {
     }
 
     private @Nullable Object onSameLink(SqlEffect.Kind kind, Invocation call) throws SQLException {
-        return session.execute(SqlEffect.of(kind), new Session.Execution<Object>() {
+        return session.execute(SqlEffect.of(kind), new Execution<Object>() {
             @Override
             @SuppressWarnings("ReferenceEquality")
             public void bind(Link current) throws SQLException {

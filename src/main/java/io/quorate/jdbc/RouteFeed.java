@@ -102,11 +102,17 @@ final class RouteFeed {
     /**
      * Waits until the nodes have been asked once.
      *
+     * @param loginSeconds the login timeout, or 0
      * @throws SQLException if the nodes refuse, or if none answers and no server is known
      */
-    Router awaitRouter(boolean hasSeeds) throws SQLException {
+    Router awaitRouter(boolean hasSeeds, int loginSeconds) throws SQLException {
         try {
-            firstResult.await();
+            // Known servers get half of the time.
+            boolean knowsServers = hasSeeds || router.knowsPrimary();
+            long millis = loginSeconds <= 0 ? Long.MAX_VALUE : loginSeconds * (knowsServers ? 500L : 1_000L);
+            if (!firstResult.await(millis, TimeUnit.MILLISECONDS) && !knowsServers) {
+                throw SqlErrors.noServer("no node answered within the login timeout for " + access, null);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw SqlErrors.noServer("interrupted while asking for " + access, e);

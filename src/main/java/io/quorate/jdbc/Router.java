@@ -5,11 +5,13 @@ import io.quorate.client.ServerKey;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +32,37 @@ final class Router {
         default void await(CountDownLatch change, long nanos) throws InterruptedException {
             var unused = change.await(nanos, TimeUnit.NANOSECONDS);
         }
+
+        /** Runs an action that does not block after a delay. Returns the means to cancel it. */
+        default Runnable schedule(long nanos, Runnable action) {
+            CompletableFuture<Boolean> isDue = new CompletableFuture<>();
+            var unused = isDue.completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS)
+                    .thenAccept(due -> {
+                        if (due) {
+                            action.run();
+                        }
+                    });
+            return () -> isDue.complete(false);
+        }
+
+        default Object currentThread() {
+            return Thread.currentThread();
+        }
     }
 
     /** Tells the leader which drained servers are idle. Must not block. */
     @FunctionalInterface
     interface Reporter {
         void reportIdle(long sequence, List<ServerKey> servers);
+    }
+
+    /** Why new work may start during a hold, as long as the takeover waits for older work anyway. */
+    enum Pass {
+        NONE,
+        /** Older work may be waiting for this work, for example for a block of IDs or for a new connection of the pool. */
+        MAY_BE_AWAITED,
+        /** The thread has an open transaction on another connection, which cannot end before this work. */
+        AWAITED
     }
 
     /** The servers that a route asks about. */
@@ -46,6 +73,13 @@ final class Router {
     private final Clock clock;
     private final KnownRoute route;
     private final Set<Link> links = new LinkedHashSet<>();
+
+    private final Set<Transaction> transactions = new HashSet<>();
+
+    /** The last primary that did not answer. */
+    private @Nullable ServerKey silentPrimary;
+
+    private volatile boolean isHoldAnnounced;
 
     /** Until when each reader is skipped. */
     private final Map<ServerKey, Long> unreachableReaders = new HashMap<>();
@@ -63,6 +97,65 @@ final class Router {
         return clock.nanoTime();
     }
 
+    Runnable schedule(long nanos, Runnable action) {
+        return clock.schedule(nanos, action);
+    }
+
+    Object currentThread() {
+        return clock.currentThread();
+    }
+
+    synchronized void register(Transaction transaction) {
+        transactions.add(transaction);
+    }
+
+    synchronized void unregister(Transaction transaction) {
+        transactions.remove(transaction);
+    }
+
+    /** The pass that the current thread has through its other connections. */
+    Pass passBeside(Transaction own) {
+        if (!isHoldAnnounced) {
+            return Pass.NONE;
+        }
+        synchronized (this) {
+            List<Transaction> others = transactions.stream()
+                    .filter(other -> !other.equals(own) && currentThread().equals(other.thread))
+                    .toList();
+            if (others.stream().map(Transaction::link).anyMatch(link -> link != null && delaysDrain(link))) {
+                return Pass.AWAITED;
+            }
+            return others.isEmpty() ? Pass.NONE : Pass.MAY_BE_AWAITED;
+        }
+    }
+
+    /** Work that has itself passed the hold admits only its own thread, so that the drain comes to an end. */
+    private boolean admits(Link link, Pass pass) {
+        link.hasPassedHold = !isAllowed(link);
+        return !link.hasPassedHold
+                || (pass != Pass.NONE
+                        && link.role == Link.Role.WRITER
+                        && isOnPrimary(link)
+                        && !route.isAborted(link.server)
+                        && links.stream()
+                                .anyMatch(other -> isOnPrimary(other)
+                                        && delaysDrain(other)
+                                        && (pass == Pass.AWAITED || !other.hasPassedHold)));
+    }
+
+    /** The role to try first for a call that any server can answer. */
+    synchronized Link.Role preferredRole(Link.Role lastRole) {
+        return Objects.equals(route.primary(), silentPrimary) ? Link.Role.READER : lastRole;
+    }
+
+    synchronized void avoidForValidation(Link link) {
+        silentPrimary = isOnPrimary(link) ? link.server : silentPrimary;
+    }
+
+    synchronized void foundWritable() {
+        silentPrimary = null;
+    }
+
     synchronized void accept(Route next, Reporter reporter) {
         ServerKey oldPrimary = route.primary();
         List<ServerKey> oldReaders = route.readers();
@@ -72,9 +165,10 @@ final class Router {
         } else if (Objects.equals(route.primary(), oldPrimary)) {
             return;
         }
-        if (route.isHoldAnnounced()) {
+        isHoldAnnounced = route.isHoldAnnounced();
+        if (isHoldAnnounced) {
             // The takeover may have made the primary read-only when the hold ends.
-            links.forEach(link -> link.needsCheck = true);
+            links.stream().filter(link -> link.role == Link.Role.WRITER).forEach(link -> link.needsCheck = true);
         }
         if (!route.readers().equals(oldReaders)) {
             unreachableReaders.clear();
@@ -141,11 +235,11 @@ final class Router {
     }
 
     /** Returns an unconnected link with one use, or null if the route allows none now. */
-    synchronized @Nullable Link newLink(Link.Role role) {
+    synchronized @Nullable Link newLink(Link.Role role, Pass pass) {
         ServerKey reader = role == Link.Role.READER ? bestReader() : null;
         ServerKey server = reader == null ? route.primary() : reader;
         Link link = server == null ? null : new Link(server, role);
-        if (link == null || !isAllowed(link)) {
+        if (link == null || !admits(link, pass)) {
             return null;
         }
         link.uses = 1;
@@ -173,11 +267,11 @@ final class Router {
      * Adds a use to the link if work may start on it. A link that is in use admits more work, because its session would
      * otherwise wait for itself. Aborts an idle reader link that should be elsewhere.
      */
-    synchronized boolean enter(Link link, boolean mayMove) {
+    synchronized boolean enter(Link link, boolean mayMove, Pass pass) {
         if (link.uses == 0 && link.role == Link.Role.READER && (!isAllowed(link) || (mayMove && isCrowded(link)))) {
             abort(link);
         }
-        if (link.isAborted() || (link.uses == 0 && !isAllowed(link))) {
+        if (link.isAborted() || (link.uses == 0 && !admits(link, pass))) {
             return false;
         }
         link.isStandby = false;
@@ -190,6 +284,12 @@ final class Router {
         ServerKey best = link.mayRebalance ? bestReader() : null;
         link.mayRebalance = false;
         return best != null && readerLinksTo(link.server) > readerLinksTo(best) + 1;
+    }
+
+    /** Adds a use for a call that starts no work. It lets no other work pass a hold. */
+    synchronized void retainBriefly(Link link) {
+        link.hasPassedHold |= link.uses == 0;
+        link.uses++;
     }
 
     /** Adds a use to a link that is in use. */

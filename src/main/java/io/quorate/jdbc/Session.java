@@ -1,85 +1,77 @@
 package io.quorate.jdbc;
 
 import io.quorate.jdbc.SqlEffect.Kind;
+import io.quorate.jdbc.SqlEffect.Trait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One connection of the application. It keeps each transaction on one link, decides what may be repeated, and says what
- * became of interrupted work. Thread-safe.
- */
+/** One connection of the application, with its settings and the requests of a pool's borrowers. Thread-safe. */
 final class Session {
-
-    @FunctionalInterface
-    interface Work<T> {
-        @Nullable
-        T run(Link link) throws SQLException;
-    }
-
-    /** A statement of the application. */
-    interface Execution<T> extends Work<T> {
-        /** Everything that precedes sending the statement. It may be repeated. */
-        default void bind(Link link) throws SQLException {}
-
-        /** False if the statement can run in part, or has consumed a stream. */
-        default boolean isRepeatable() {
-            return true;
-        }
-
-        /** Needed only for {@link Kind#SETTING} and {@link Kind#BEGIN}. */
-        default String sql() {
-            return "";
-        }
-    }
 
     private interface Unlock extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** ER_OPTION_PREVENTS_STATEMENT, which other options than {@code read_only} cause too, and ER_READ_ONLY_MODE. */
-    private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1836);
-
     private static final int MAX_CACHED_EFFECTS = 256;
     private static final int MAX_CACHED_SQL_LENGTH = 2_048;
-    private static final String AUTOCOMMIT = "setAutoCommit";
-    private static final String TOO_MANY_SETTINGS = "more settings than the driver can remember";
+    private static final SqlEffect COMMIT = SqlEffect.of(Kind.COMMIT, Trait.AFFECTS_NO_ROWS, Trait.MAY_SEND_NOTHING);
 
     private final DriverUrl url;
     private final Router router;
     private final SessionSettings settings = new SessionSettings();
-    private final SessionState state = new SessionState();
     private final Map<String, SqlEffect> preparedEffects = new ConcurrentHashMap<>();
+    private final SessionState state;
     private final Transaction transaction;
     private final SessionLinks links;
+    private final StatementRunner runner;
 
     /** Not a monitor, which would pin a virtual thread during each statement. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile boolean isReadOnly;
+    private final Unlock unlock = lock::unlock;
+
+    /** The URL's database and the first other one. A pool resets a connection to one of them. */
+    private final List<String> defaultCatalogs = new ArrayList<>();
+
+    private volatile boolean isAutoCommitInJdbc;
+    private volatile Duration networkTimeout = Duration.ZERO;
+    private boolean usesSchemas;
+    private boolean isPooled;
 
     private Session(DriverUrl url, Router router, Link.Connector connector, Runnable onClose) {
         this.url = url;
         this.router = router;
+        this.state = new SessionState(settings, url.isMariaDb());
         this.transaction = new Transaction(router);
-        this.links = new SessionLinks(url, router, connector, settings, state, onClose);
+        this.links = new SessionLinks(url, router, connector, settings, state, transaction, onClose);
+        this.runner = new StatementRunner(url, router, links, settings, state, transaction);
+        router.register(transaction);
     }
 
-    /** @param onClose runs once, also if this method fails */
-    static Session open(DriverUrl url, Router router, Link.Connector connector, Duration limit, Runnable onClose)
+    /**
+     * @param loginTimeout zero for none
+     * @param onClose runs once, also if this method fails
+     */
+    static Session open(DriverUrl url, Router router, Link.Connector connector, Duration loginTimeout, Runnable onClose)
             throws SQLException {
         Session session = new Session(url, router, connector, onClose);
         try {
-            session.transaction.isAutoCommit = Boolean.TRUE.equals(
-                    session.execute(SqlEffect.NEUTRAL, link -> link.connection().getAutoCommit(), limit));
+            var unused = session.query(
+                    asExecution(session::readDefaults),
+                    /* needsData= */ false,
+                    session.newWait().within(loginTimeout, Wait.Limit.LOGIN));
             return session;
         } catch (SQLException | RuntimeException e) {
             session.close();
@@ -87,8 +79,27 @@ final class Session {
         }
     }
 
+    private void readDefaults(Link link) throws SQLException {
+        Connection connection = link.connection();
+        int flags = link.flags();
+        runner.hasBackslashEscapes = (flags & ServerStatus.NO_BACKSLASH_ESCAPES) == 0;
+        isAutoCommitInJdbc = connection.getAutoCommit();
+        transaction.isAutoCommit =
+                flags == ServerStatus.UNKNOWN ? isAutoCommitInJdbc : (flags & ServerStatus.AUTOCOMMIT) != 0;
+        networkTimeout = Duration.ofMillis(connection.getNetworkTimeout());
+        // Both wrapped drivers can be set to call a database a schema. MariaDB's then calls the catalog "def".
+        usesSchemas = connection.getSchema() != null || (url.isMariaDb() && "def".equals(connection.getCatalog()));
+        String catalog = Objects.requireNonNullElse(usesSchemas ? connection.getSchema() : connection.getCatalog(), "");
+        defaultCatalogs.add(catalog);
+        var unused = state.setCatalog(catalog);
+    }
+
+    boolean isMariaDb() {
+        return url.isMariaDb();
+    }
+
     SqlEffect effectOf(String sql) {
-        return SqlEffect.of(sql, url.movesAfterCall());
+        return SqlAnalysis.of(sql, url.movesAfterCall(), runner.hasBackslashEscapes);
     }
 
     /** Applications prepare the same few statements again and again. */
@@ -99,234 +110,246 @@ final class Session {
             if (preparedEffects.size() >= MAX_CACHED_EFFECTS) {
                 preparedEffects.clear();
             }
-            if (sql.length() <= MAX_CACHED_SQL_LENGTH) {
+            if (sql.length() <= MAX_CACHED_SQL_LENGTH && sql.indexOf('\\') < 0) {
                 preparedEffects.put(sql, effect);
             }
         }
         return effect;
     }
 
+    StatementContext context() {
+        try (Unlock unused = lock()) {
+            return state.context();
+        }
+    }
+
+    /** Frameworks ask this when they begin a transaction. */
     boolean isAutoCommit() throws SQLException {
         links.requireOpen();
-        return transaction.isAutoCommit;
+        if (!transaction.isAutoCommit) {
+            transaction.thread = router.currentThread();
+        }
+        return url.isMariaDb() ? transaction.isAutoCommit : isAutoCommitInJdbc;
     }
 
     boolean isReadOnly() throws SQLException {
-        links.requireOpen();
-        return isReadOnly;
-    }
-
-    /** Runs work that changes nothing, such as preparing a statement. */
-    <T> @Nullable T query(Work<T> work) throws SQLException {
-        return execute(SqlEffect.NEUTRAL, work::run);
-    }
-
-    <T> @Nullable T execute(SqlEffect effect, Execution<T> execution) throws SQLException {
-        return execute(effect, execution, url.waitLimit());
-    }
-
-    private <T> @Nullable T execute(SqlEffect effect, Execution<T> execution, Duration limit) throws SQLException {
-        Kind kind = effect.kind();
         try (Unlock unused = lock()) {
-            SessionLinks.Wait wait = links.newWait(limit);
-            while (true) {
-                boolean isFirst = !transaction.isOpen();
-                Link link = enter(kind, wait);
-                boolean isSent = false;
-                try {
-                    execution.bind(link);
-                    beforeSending(effect, link);
-                    isSent = true;
-                    T result = execution.run(link);
-                    afterSuccess(kind, execution.sql(), link);
-                    return result;
-                } catch (SqlErrors.CannotMove e) {
-                    throw e;
-                } catch (SQLException e) {
-                    if (isSent && wasRefusedAsReadOnly(e, link, wait)) {
-                        undoOrThrow(e, kind, link, /* isRepeatable= */ isFirst && execution.isRepeatable());
-                    } else {
-                        throwUnlessHarmless(e, kind, link, isSent);
-                        wait.note(link.abortReason(), e);
-                    }
-                } finally {
-                    router.leave(link);
-                }
-                wait.pause();
-            }
+            links.requireOpen();
+            return (settings.contains(SessionValues.READ_ONLY) && !url.isMariaDb())
+                    ? Boolean.TRUE.equals(query(link -> link.connection().isReadOnly()))
+                    : runner.isReadOnly;
+        }
+    }
+
+    int networkTimeoutMillis() throws SQLException {
+        links.requireOpen();
+        return (int) networkTimeout.toMillis();
+    }
+
+    Wait newWait() {
+        return new Wait(router, url).within(networkTimeout, Wait.Limit.NETWORK);
+    }
+
+    /** Runs a call that changes nothing, on the server that the next statement would use. */
+    <T> @Nullable T query(Execution<T> call) throws SQLException {
+        return query(call, /* needsData= */ true, newWait());
+    }
+
+    /** Runs a call that changes nothing, and that any server can answer. */
+    <T> @Nullable T queryAnyServer(Execution<T> call) throws SQLException {
+        return query(call, /* needsData= */ false, newWait());
+    }
+
+    private <T> @Nullable T query(Execution<T> call, boolean needsData, Wait wait) throws SQLException {
+        try (Unlock unused = lock()) {
+            return runner.query(call, needsData, wait);
         } catch (SqlErrors.CannotMove e) {
-            links.abort();
+            abort();
             throw e;
         }
     }
 
-    private Link enter(Kind kind, SessionLinks.Wait wait) throws SQLException {
-        links.requireOpen();
-        Link link = transaction.link();
-        if (link != null) {
-            if (router.enter(link, /* mayMove= */ false)) {
-                return link;
-            }
-            if (kind != Kind.ROLLBACK) {
-                throw transaction.lose(kind, /* mayHaveRun= */ false, link.abortReason(), null);
-            }
-            transaction.end();
-        }
-        return links.enter(role(), wait);
+    <T> @Nullable T execute(SqlEffect effect, Execution<T> execution) throws SQLException {
+        return execute(effect, execution, newWait());
     }
 
-    /** Reads stay on a primary that has state of the session, such as a temporary table. */
-    private Link.Role role() {
-        Link link = transaction.link();
-        if (link != null) {
-            return link.role;
-        }
-        boolean usesReader = isReadOnly && url.readsFromReplicas() && !state.isPinnedTo(Link.Role.WRITER);
-        return usesReader ? Link.Role.READER : Link.Role.WRITER;
-    }
-
-    private void beforeSending(SqlEffect effect, Link link) throws SQLException {
-        state.require(effect.dependency(), link);
-        if (transaction.isCommittedBy(effect.kind()) && transaction.isOpen()) {
-            router.beginCommit(link);
-        }
-        if (link.isAborted()) {
-            throw new SQLException("not sent");
-        }
-        state.beforeSending(effect, link);
-        transaction.beforeSending(effect.kind(), link);
-    }
-
-    private void afterSuccess(Kind kind, String sql, Link link) {
-        transaction.afterSuccess(kind, sql, link);
-        if (kind == Kind.SETTING) {
-            remember(sql, SessionSettings.statement(sql), link);
-        } else if (kind == Kind.AUTOCOMMIT_ON || kind == Kind.AUTOCOMMIT_OFF) {
-            transaction.isAutoCommit = kind == Kind.AUTOCOMMIT_ON;
-            remember(AUTOCOMMIT, connection -> connection.setAutoCommit(kind == Kind.AUTOCOMMIT_ON), link);
+    <T> @Nullable T execute(SqlEffect effect, Execution<T> execution, Wait wait) throws SQLException {
+        try (Unlock unused = lock()) {
+            return runner.execute(effect, execution, wait);
+        } catch (SqlErrors.CannotMove e) {
+            abort();
+            throw e;
         }
     }
 
-    private boolean wasRefusedAsReadOnly(SQLException error, Link link, SessionLinks.Wait wait) {
-        if (!READ_ONLY_CODES.contains(error.getErrorCode()) || link.role != Link.Role.WRITER) {
-            return false;
-        }
-        try {
-            return !links.check(link, wait);
-        } catch (SQLException e) {
-            return link.isLostBy(e);
-        }
+    private boolean mayHaveTransaction() {
+        return transaction.isOpen() || links.mayHideTransaction(runner.role());
     }
 
-    /** Returns if the refused statement was the whole of its transaction so far, and cannot have run in part. */
-    private void undoOrThrow(SQLException refusal, Kind kind, Link link, boolean isRepeatable) throws SQLException {
-        if (isRepeatable && (kind == Kind.READ || kind == Kind.WRITE)) {
-            // Connector/J refuses rollback() if SQL has turned autocommit off.
-            rollBackTransaction(SessionSettings.statement("ROLLBACK"));
-        } else if (transaction.isOpen()) {
-            link.abort(link.server + " has become read-only");
-            throw transaction.lose(kind, /* mayHaveRun= */ false, link.abortReason(), refusal);
-        } else {
-            throw refusal;
-        }
+    /** Connector/J refuses to commit or roll back in this mode, whatever the server's state. */
+    private boolean refusesToEndTransactions() {
+        return isAutoCommitInJdbc && !url.isMariaDb();
     }
 
-    /** Returns if the link was lost, but the statement had no effect and no transaction was lost with it. */
-    private void throwUnlessHarmless(SQLException error, Kind kind, Link link, boolean isSent) throws SQLException {
-        if (!isSent) {
-            links.requireOpen();
-        }
-        if (!link.isLostBy(error)) {
-            transaction.afterError(kind, error);
-            throw error;
-        }
-        if (kind == Kind.ROLLBACK) {
-            transaction.end();
-        } else if (transaction.isOpen()) {
-            throw transaction.lose(kind, isSent, link.abortReason(), error);
-        } else if (isSent && kind == Kind.READ) {
-            throw SqlErrors.readInterrupted(link.abortReason(), error);
-        } else if (isSent && (Transaction.touchesData(kind) || mayCommitUnseenWork(kind))) {
-            throw SqlErrors.outcomeUnknown(link.abortReason(), error);
-        }
-    }
-
-    /** A procedure or an unwrapped connection may have opened a transaction that the driver did not see. */
-    private boolean mayCommitUnseenWork(Kind kind) {
-        return transaction.isCommittedBy(kind) && state.isPinnedTo(Link.Role.WRITER);
+    /** MariaDB Connector/J sends nothing without a transaction, so {@code SET TRANSACTION} stays in force. */
+    private boolean keepsOptions() {
+        return url.isMariaDb() && transaction.awaitsFirstStatement();
     }
 
     void commit() throws SQLException {
         try (Unlock unused = lock()) {
-            if (transaction.isOpen() || mayCommitUnseenWork(Kind.COMMIT)) {
-                execute(SqlEffect.of(Kind.COMMIT), asExecution(Connection::commit));
+            links.requireOpen();
+            transaction.requireNoFailedCommit();
+            if (keepsOptions()) {
+                return;
+            }
+            if (refusesToEndTransactions()) {
+                queryAnyServer(asExecution(link -> link.connection().commit()));
+            } else if (mayHaveTransaction()) {
+                execute(COMMIT, asExecution(link -> link.connection().commit()));
             } else {
-                applyIfConnected(Connection::commit);
+                // A query of the metadata may have opened a snapshot.
+                applyIfConnected(link -> link.connection().commit());
+                transaction.end();
             }
         }
     }
 
-    /** Never waits for a server: losing the connection rolls back too. */
+    /** Does not wait for a server to end a transaction: losing the connection rolls back too. */
     void rollback() throws SQLException {
         try (Unlock unused = lock()) {
             links.requireOpen();
-            if (transaction.isOpen()) {
-                rollBackTransaction(Connection::rollback);
-            } else {
-                applyIfConnected(Connection::rollback);
+            if (keepsOptions()) {
+                return;
             }
-        }
-    }
-
-    private void rollBackTransaction(SessionSettings.Setting rollback) throws SQLException {
-        Link link = transaction.link();
-        if (link != null) {
-            var unused = apply(rollback, link);
+            if (refusesToEndTransactions()) {
+                queryAnyServer(asExecution(link -> link.connection().rollback()));
+            } else {
+                applyIfConnected(link -> {
+                    state.save();
+                    state.results.beforeSending(Kind.ROLLBACK, link);
+                    link.connection().rollback();
+                });
+            }
             transaction.end();
         }
     }
 
     void setAutoCommit(boolean isOn) throws SQLException {
-        Kind kind = isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF;
-        SessionSettings.Setting setting = connection -> connection.setAutoCommit(isOn);
+        SessionSettings.Setting setting = link -> link.connection().setAutoCommit(isOn);
         try (Unlock unused = lock()) {
-            if (transaction.isOpen() || mayCommitUnseenWork(kind)) {
-                execute(SqlEffect.of(kind), asExecution(setting));
+            if (mayHaveTransaction()) {
+                Link link = execute(
+                        SqlEffect.of(isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF, Trait.MAY_SEND_NOTHING),
+                        asExecution(setting));
+                settings.putOrPin("setAutoCommit", setting, Objects.requireNonNull(link));
             } else {
-                set(AUTOCOMMIT, setting);
-                transaction.isAutoCommit = isOn;
+                setValid("setAutoCommit", setting);
+                transaction.setAutoCommit(isOn);
             }
+            isAutoCommitInJdbc = isOn;
         }
     }
 
     /** A reader stays read-only, also if its transaction is still open. */
     void setReadOnly(boolean isOn) throws SQLException {
-        boolean wasOn = isReadOnly;
         try (Unlock unused = lock()) {
-            isReadOnly = isOn;
-            set("setReadOnly", connection -> connection.setReadOnly(isOn || links.isReader(connection)));
-        } catch (SQLException e) {
-            isReadOnly = wasOn;
-            throw e;
+            links.requireOpen();
+            if (url.isMariaDb() && isOn == runner.isReadOnly) {
+                return;
+            }
+            if (url.readsFromReplicas()) {
+                state.save();
+            }
+            SessionSettings.Setting setting =
+                    link -> link.connection().setReadOnly(isOn || link.role == Link.Role.READER);
+            if (!settings.contains(SessionValues.READ_ONLY)) {
+                setValid("setReadOnly", setting);
+            } else if (url.readsFromReplicas()) {
+                String value = String.valueOf(isOn);
+                setValid("setReadOnly", setting);
+                setValid(
+                        SessionValues.READ_ONLY,
+                        SessionValues.assignment(SessionValues.READ_ONLY, new SessionValues.Value(value, value)));
+            } else {
+                // Whether the call overrides what SQL has set depends on the versions of the wrapped driver and the
+                // server.
+                Link link = Objects.requireNonNull(
+                        execute(SqlEffect.ofSetting(SessionValues.READ_ONLY), asExecution(setting)));
+                settings.putOrPin("setReadOnly", setting, link);
+                settings.moveToEnd(SessionValues.READ_ONLY, link);
+            }
+            runner.isReadOnly = isOn;
         }
     }
 
-    /** Never waits for a server, because a pool resets its connections when they are returned. */
-    void set(Object key, SessionSettings.Setting setting) throws SQLException {
+    /** Connector/J uses the executor. HikariCP's runs tasks out of order, unless the URL begins with {@code jdbc:mysql}. */
+    void setNetworkTimeout(int millis) throws SQLException {
+        set(
+                "setNetworkTimeout",
+                link -> link.connection().setNetworkTimeout(Runnable::run, millis),
+                /* isValid= */ millis >= 0);
+        networkTimeout = Duration.ofMillis(millis);
+    }
+
+    /** @param call {@code setCatalog} or {@code setSchema}. The wrapped driver ignores one of them. */
+    void setDatabase(Invocation call) throws SQLException {
+        SessionSettings.Setting setting = link -> call.on(link.connection());
         try (Unlock unused = lock()) {
-            Optional<Link> link = applyIfConnected(setting);
-            if (link.isPresent()) {
-                remember(key, setting, link.get());
-            } else if (!settings.put(key, setting)) {
-                links.abort();
-                throw SqlErrors.cannotMove(TOO_MANY_SETTINGS);
+            if (call.name().equals("setSchema") != usesSchemas) {
+                links.requireOpen();
+            } else if (!(call.argument(0) instanceof String name)) {
+                queryAnyServer(asExecution(setting));
+            } else {
+                boolean isDefault = defaultCatalogs.contains(name);
+                Optional<Link> link = isDefault && !name.isEmpty() ? applyOrDefer(setting) : applyToAnyServer(setting);
+                remember(SessionValues.DATABASE, state.setCatalog(name), link);
+                if (!isDefault && defaultCatalogs.size() < 2) {
+                    defaultCatalogs.add(name);
+                }
             }
         }
     }
 
-    private void remember(Object key, SessionSettings.Setting setting, Link link) {
-        if (!settings.put(key, setting, link)) {
-            state.pin(link, TOO_MANY_SETTINGS);
+    /** A replica may not have a new database yet, so only the primary's refusal counts for a session that writes. */
+    private Optional<Link> applyToAnyServer(SessionSettings.Setting setting) throws SQLException {
+        try {
+            return Optional.ofNullable(queryAnyServer(asExecution(setting)));
+        } catch (SQLException e) {
+            if (!runner.hasChoice() || e.getErrorCode() <= 0) {
+                throw e;
+            }
+            return Optional.ofNullable(query(asExecution(setting)));
+        }
+    }
+
+    private void setValid(Object key, SessionSettings.Setting setting) throws SQLException {
+        set(key, setting, /* isValid= */ true);
+    }
+
+    /** @param isValid whether no server has to check the value. A pool's reset of a connection must not wait for one. */
+    void set(Object key, SessionSettings.Setting setting, boolean isValid) throws SQLException {
+        try (Unlock unused = lock()) {
+            remember(key, setting, isValid ? applyOrDefer(setting) : applyToAnyServer(setting));
+        }
+    }
+
+    private Optional<Link> applyOrDefer(SessionSettings.Setting setting) throws SQLException {
+        links.requireOpen();
+        Optional<Link> link = runner.hasChoice() ? Optional.empty() : applyIfConnected(setting);
+        if (link.isEmpty()) {
+            // A value that is read later would overwrite the setting.
+            state.save();
+        }
+        return link;
+    }
+
+    private void remember(Object key, SessionSettings.Setting setting, Optional<Link> appliedTo) throws SQLException {
+        if (appliedTo.isPresent()) {
+            settings.putOrPin(key, setting, appliedTo.get());
+        } else if (!settings.put(key, setting)) {
+            abort();
+            throw SqlErrors.cannotMove("more settings than the driver can remember");
         }
     }
 
@@ -334,62 +357,116 @@ final class Session {
     Optional<Link> applyIfConnected(SessionSettings.Setting call) throws SQLException {
         try (Unlock unused = lock()) {
             links.requireOpen();
-            Optional<Link> link = links.current(role());
-            return link.isPresent() && apply(call, link.get()) ? link : Optional.empty();
+            Optional<Link> link = transaction.isOpen()
+                    ? Optional.ofNullable(transaction.link()).filter(open -> !open.isAborted())
+                    : links.current(runner.role());
+            try {
+                if (link.isPresent()) {
+                    call.applyTo(link.get());
+                }
+                return link;
+            } catch (SQLException e) {
+                if (!link.orElseThrow().isLostBy(e)) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
         }
     }
 
-    /** Returns false if the link is lost. */
-    private static boolean apply(SessionSettings.Setting call, Link link) throws SQLException {
-        try {
-            if (!link.isAborted()) {
-                call.applyTo(link.connection());
-                return true;
-            }
-        } catch (SQLException e) {
-            if (!link.isLostBy(e)) {
-                throw e;
-            }
-        }
-        return false;
-    }
-
-    private static Execution<Boolean> asExecution(SessionSettings.Setting call) {
+    private static Execution<Link> asExecution(SessionSettings.Setting call) {
         return link -> {
-            call.applyTo(link.connection());
-            return true;
+            call.applyTo(link);
+            return link;
         };
     }
 
     /** A link that has died is replaced if that is safe, so the answer is true only after a server has answered. */
     boolean isValid(int seconds) {
-        SessionSettings.Setting ping = connection -> {
-            if (!connection.isValid(seconds)) {
+        Wait wait = newWait().within(Duration.ofSeconds(seconds), Wait.Limit.VALIDATION);
+        SessionSettings.Setting ping = link -> {
+            if (!link.connection().isValid(seconds)) {
                 throw new SQLException("no answer to a ping", "08006");
             }
+            // The other link may have timed out while it was idle.
+            links.checkBeforeUse(link.role.other());
         };
-        Duration limit = seconds == 0 ? url.waitLimit() : Duration.ofSeconds(seconds);
-        try (Unlock unused = lock()) {
-            return (!state.isLost() && applyIfConnected(ping).isPresent())
-                    || (!transaction.isOpen() && execute(SqlEffect.NEUTRAL, asExecution(ping), limit) != null);
+        try {
+            if (!lock.tryLock() && !lock.tryLock(seconds == 0 ? Long.MAX_VALUE : seconds, TimeUnit.SECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try (Unlock unused = unlock) {
+            return !links.hasLostState() && query(asExecution(ping), /* needsData= */ false, wait) != null;
         } catch (SQLException e) {
             return false;
         }
     }
 
+    /** HikariCP calls this last when a connection is returned. */
+    void clearWarnings() throws SQLException {
+        try (Unlock unused = lock()) {
+            applyIfConnected(link -> link.connection().clearWarnings());
+            boolean hasState = state.hasRequestState()
+                    || transaction.isLost()
+                    || transaction.thread != null
+                    || links.isNeeded(Link.Role.WRITER)
+                    || links.isNeeded(Link.Role.READER);
+            if (isPooled && !hasState) {
+                // Looking at the caller would take a tenth of a short query's time.
+                state.forgetReads();
+            } else if (PoolCalls.isReturningConnection()) {
+                endRequest();
+            }
+        }
+    }
+
+    void beginRequest() {
+        try (Unlock unused = lock()) {
+            if (!isPooled) {
+                links.forEach(link -> link.pins.keepForAllBorrowers());
+                state.save();
+            }
+            isPooled = true;
+        }
+    }
+
+    /** Gives up what only the last borrower could need. */
+    void endRequest() {
+        try (Unlock unused = lock()) {
+            isPooled = true;
+            state.endRequest();
+            links.forEach(link -> link.pins.endRequest());
+            if (transaction.isLost() || !transaction.isOpen() || keepsOptions()) {
+                transaction.end();
+            }
+        }
+    }
+
     /** The driver cannot see what the application does with an object of the wrapped driver. */
-    <T> @Nullable T unwrap(Work<T> work) throws SQLException {
+    <T> @Nullable T unwrap(Execution<T> call) throws SQLException {
         return query(link -> {
-            T unwrapped = work.run(link);
-            state.pin(link, "an object that unwrap returned");
+            T unwrapped = call.run(link);
+            pinUnwrapped(link);
             return unwrapped;
         });
     }
 
-    /** Counts a result that is still arriving as open work. Must be called during a {@link Work}. */
+    void pinUnwrapped(Link link) {
+        try (Unlock unused = lock()) {
+            link.pins.add(Pin.Cause.UNWRAPPED.pin());
+            transaction.beforeNewWork();
+        }
+    }
+
+    /** Counts a result that is still arriving as open work. Must be called during an {@link Execution}. */
     Runnable holdForStreaming(Link link) {
         router.retain(link);
         AtomicBoolean hasEnded = new AtomicBoolean();
+        link.hasWholeResult = hasEnded;
         return () -> {
             if (!hasEnded.getAndSet(true)) {
                 router.leave(link);
@@ -397,24 +474,16 @@ final class Session {
         };
     }
 
-    /** Explains an error in reading a result. */
-    @SuppressWarnings("ReferenceEquality")
-    SQLException explain(SQLException error, Link link) {
+    SQLException explain(SQLException error, Kind kind, Link link) {
         try (Unlock unused = lock()) {
-            if (!link.isLostBy(error)) {
-                transaction.afterError(Kind.READ, error);
-                return error;
-            }
-            return transaction.link() == link
-                    ? transaction.lose(Kind.READ, /* mayHaveRun= */ true, link.abortReason(), error)
-                    : SqlErrors.readInterrupted(link.abortReason(), error);
+            return runner.explain(error, kind, link);
         }
     }
 
     @SuppressWarnings("LockNotBeforeTry") // The caller has the try.
     private Unlock lock() {
         lock.lock();
-        return lock::unlock;
+        return unlock;
     }
 
     boolean isClosed() {
@@ -423,7 +492,7 @@ final class Session {
 
     void close() {
         if (lock.tryLock()) {
-            try (Unlock unused = lock::unlock) {
+            try (Unlock unused = unlock) {
                 links.close();
             }
         }

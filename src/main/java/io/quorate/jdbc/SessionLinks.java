@@ -3,7 +3,6 @@ package io.quorate.jdbc;
 import io.quorate.client.ServerKey;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,20 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The links of one session: at most one to the primary, one to its successor and one to a reader. It opens them when
- * they are needed, waits while the route allows none, and gives them the session's settings. Only {@link #abort} and
+ * they are needed, and gives them the session's settings. Only {@link #abort} and
  * {@link #isClosed} are thread-safe.
  */
 final class SessionLinks {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final Duration MAX_PAUSE = Duration.ofMillis(500);
     private static final Duration SLOW_LOGIN = Duration.ofMillis(500);
     private static final int SEED_TIMEOUT_MILLIS = 5_000;
 
@@ -37,11 +34,13 @@ final class SessionLinks {
     private final Link.Connector connector;
     private final SessionSettings settings;
     private final SessionState state;
+    private final Transaction transaction;
     private final Runnable onClose;
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final Map<Link.Role, Link> links = new ConcurrentHashMap<>();
     private volatile @Nullable Link standby;
     private volatile boolean isClosed;
+    private boolean hasConnected;
 
     SessionLinks(
             DriverUrl url,
@@ -49,85 +48,84 @@ final class SessionLinks {
             Link.Connector connector,
             SessionSettings settings,
             SessionState state,
+            Transaction transaction,
             Runnable onClose) {
         this.url = url;
         this.router = router;
         this.connector = connector;
         this.settings = settings;
         this.state = state;
+        this.transaction = transaction;
         this.onClose = onClose;
     }
 
-    /** The time that one call may spend waiting, over all its attempts. */
-    final class Wait {
-        private final Duration limit;
-        private final long start = router.now();
-        private CountDownLatch change = router.nextChange();
-        private long pause = FIRST_PAUSE.toNanos();
-        private String problem = "";
-        private @Nullable SQLException cause;
+    /** Whether the session would lose something with its link of this role. */
+    boolean isNeeded(Link.Role role) {
+        Link link = links.get(role);
+        return link != null && state.needs(link);
+    }
 
-        Wait(Duration limit) {
-            this.limit = limit;
-        }
+    boolean mayHideTransaction(Link.Role role) {
+        Link link = links.get(role);
+        return link != null && link.pins.mayHideTransaction();
+    }
 
-        void note(String newProblem, @Nullable SQLException newCause) {
-            problem = "; " + newProblem;
-            cause = newCause;
-        }
-
-        void pause() throws SQLException {
-            long remaining = limit.toNanos() - (router.now() - start);
-            if (remaining <= 0) {
-                throw SqlErrors.noServer(
-                        "cluster '" + url.alias() + "' had no usable server within " + limit.toMillis() + " ms ("
-                                + Option.WAIT_MILLISECONDS.key + "): " + router.describeWait() + problem
-                                + ". See quorate-client status.",
-                        cause);
-            }
-            try {
-                router.pause(change, Math.min(pause, remaining));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw SqlErrors.noServer("interrupted while waiting for cluster '" + url.alias() + "'", e);
-            }
-            change = router.nextChange();
-            pause = Math.min(2 * pause, MAX_PAUSE.toNanos());
+    void checkBeforeUse(Link.Role role) {
+        Link link = links.get(role);
+        if (link != null) {
+            link.needsCheck = true;
         }
     }
 
-    Wait newWait(Duration limit) {
-        return new Wait(limit);
+    boolean hasLostState() {
+        return links.values().stream().anyMatch(link -> link.isAborted() && state.needs(link));
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    boolean isReader(Connection connection) {
-        Link reader = links.get(Link.Role.READER);
-        return reader != null && reader.isOpen() && reader.connection() == connection;
+    void forEach(Consumer<Link> action) {
+        links.values().forEach(action);
     }
 
     /** The open link with all settings, if there is one. A hold does not matter here. */
     Optional<Link> current(Link.Role role) {
-        return Optional.ofNullable(links.get(role)).filter(link -> !link.isAborted() && settings.isCurrent(link));
+        Link link = links.get(role);
+        return link != null && !link.isAborted() && settings.isCurrent(link) ? Optional.of(link) : Optional.empty();
     }
 
-    /** Returns a link that is ready for work. The caller must call {@link Router#leave}. */
-    Link enter(Link.Role role, Wait wait) throws SQLException {
-        while (true) {
-            requireOpen();
-            Link link = enterOrReplace(role, wait);
-            if (link != null && prepare(link, wait)) {
-                return link;
-            }
-            if (role == Link.Role.WRITER && !state.isPinned()) {
-                logInToSuccessor();
-            }
-            wait.pause();
+    /** Returns a link that is ready for work, or null if there is none now. The caller must call {@link Router#leave}. */
+    @Nullable
+    Link tryEnter(Link.Role role, Wait wait) throws SQLException {
+        Link link = tryEnter(role, router.passBeside(transaction), wait);
+        if (link == null && role == Link.Role.WRITER && !isNeeded(role)) {
+            logInToSuccessor(wait);
         }
+        return link;
+    }
+
+    /** For a call that reads no data, and so may use an open link during a hold. */
+    @Nullable
+    Link tryEnterBriefly(Link.Role role, Wait wait) throws SQLException {
+        requireOpen();
+        Link link = current(role).orElse(null);
+        if (link == null) {
+            return tryEnter(role, Router.Pass.MAY_BE_AWAITED, wait);
+        }
+        router.retainBriefly(link);
+        return link;
+    }
+
+    private @Nullable Link tryEnter(Link.Role role, Router.Pass pass, Wait wait) throws SQLException {
+        Link other = links.get(role.other());
+        if (other != null && state.needs(other)) {
+            state.save();
+            state.requireValuesOf(other);
+            other.pins.requireNoneThatStatementsUse();
+        }
+        Link link = enterOrReplace(role, pass, wait);
+        return link != null && prepare(link, wait) ? link : null;
     }
 
     /** Uses the wait for the next login. A failed attempt is not repeated before the promotion. */
-    private void logInToSuccessor() {
+    private void logInToSuccessor(Wait wait) {
         Link old = standby;
         if (old != null) {
             if (!old.isAborted() || router.isSuccessor(old.server)) {
@@ -138,7 +136,7 @@ final class SessionLinks {
         Link link = router.newStandby();
         standby = link;
         if (link != null) {
-            try {
+            try (Wait.Guard unused = wait.guard(link)) {
                 open(link);
             } catch (SQLException e) {
                 // The login after the promotion reports the error, if it remains.
@@ -148,11 +146,12 @@ final class SessionLinks {
         }
     }
 
-    private @Nullable Link enterNewLink(Link.Role role) {
+    private @Nullable Link enterNewLink(Link.Role role, Router.Pass pass) {
         Link link = standby;
-        boolean isPromoted = role == Link.Role.WRITER && link != null && router.enter(link, /* mayMove= */ false);
+        boolean isPromoted =
+                role == Link.Role.WRITER && link != null && router.enter(link, /* mayMove= */ false, Router.Pass.NONE);
         if (!isPromoted) {
-            link = router.newLink(role);
+            link = router.newLink(role, pass);
         }
         if (link != null) {
             links.put(role, link);
@@ -175,10 +174,7 @@ final class SessionLinks {
     }
 
     /** Returns null if the route allows no work now. */
-    private @Nullable Link enterOrReplace(Link.Role role, Wait wait) throws SQLException {
-        if (!state.isPinnedTo(role)) {
-            state.requireMovable();
-        }
+    private @Nullable Link enterOrReplace(Link.Role role, Router.Pass pass, Wait wait) throws SQLException {
         Link old = links.get(role);
         // A working reader needs no primary.
         if (!url.seeds().isEmpty()
@@ -187,38 +183,54 @@ final class SessionLinks {
             searchSeeds(wait);
         }
         if (old != null) {
-            if (router.enter(old, /* mayMove= */ !state.isPinned())) {
+            if (router.enter(old, /* mayMove= */ !state.needs(old), pass)) {
                 return old;
             }
             if (!old.isAborted()) {
+                try (Wait.Guard unused = wait.guard(old)) {
+                    state.saveBeforeMove(old);
+                }
                 return null;
             }
-            state.requireMovable();
+            state.requireMovable(old);
             links.remove(role);
             discard(old);
         }
-        return enterNewLink(role);
+        return enterNewLink(role, pass);
     }
 
     /** Leaves the link unless it is ready. */
     private boolean prepare(Link link, Wait wait) throws SQLException {
+        if (link.isOpen() && !link.needsCheck && settings.isCurrent(link)) {
+            return true;
+        }
         boolean isReady = false;
-        try {
+        try (Wait.Guard unused = wait.guard(link)) {
+
             if (!link.isOpen()) {
                 open(link);
             }
+            if (link.role == Link.Role.READER && link.needsCheck) {
+                // Not every wrapped driver sends this, and a replica's read_only does not stop every account.
+                state.results.beforeOwnStatement(link);
+                link.execute("SET SESSION TRANSACTION READ ONLY");
+                link.needsCheck = false;
+            }
             if (link.role == Link.Role.WRITER && link.needsCheck && !check(link, wait)) {
+                state.saveBeforeMove(link);
                 return false;
             }
             if (!settings.isCurrent(link)) {
-                state.beforeOwnStatement();
                 settings.applyTo(link);
             }
             isReady = true;
+            hasConnected = true;
         } catch (SQLException e) {
-            if (!isOutage(e, link)) {
-                throw e;
+            requireOpen();
+            if (e instanceof SqlErrors.CannotMove || !isOutage(e, link)) {
+                throw hasConnected ? SqlErrors.cannotRestore(link, e) : e;
             }
+            router.avoidForValidation(link);
             if (!link.isOpen() && !link.isAborted()) {
                 router.foundUnusable(link);
             }
@@ -253,7 +265,7 @@ final class SessionLinks {
     /** Returns whether the link's server is writable. If that is not certain, the next work asks again. */
     boolean check(Link link, Wait wait) throws SQLException {
         boolean isWritable = false;
-        state.beforeOwnStatement();
+        state.results.beforeOwnStatement(link);
         router.beginCheck(link);
         try {
             isWritable = link.isWritable();
@@ -265,6 +277,8 @@ final class SessionLinks {
         if (!isWritable) {
             wait.note(link.server + " is read-only", null);
             router.foundUnusable(link);
+        } else {
+            router.foundWritable();
         }
         return isWritable;
     }
@@ -292,7 +306,7 @@ final class SessionLinks {
         for (ServerKey seed : url.seeds()) {
             Link link = new Link(seed, Link.Role.SEED);
             links.put(link.role, link);
-            try {
+            try (Wait.Guard unused = wait.guard(link)) {
                 open(link);
                 // No route ends a call to a seed that hangs.
                 link.connection().setNetworkTimeout(Runnable::run, SEED_TIMEOUT_MILLIS);
@@ -334,6 +348,7 @@ final class SessionLinks {
         }
         router.signalChange();
         if (!isReleased.getAndSet(true)) {
+            router.unregister(transaction);
             onClose.run();
         }
     }

@@ -1,33 +1,38 @@
 package io.quorate.jdbc;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
-/** The settings of a session in the order of their last change, so that another link can get them. */
+/**
+ * The present value of each setting of a session, so that another link can get it. They are in the order of their last
+ * change, because a JDBC method and a variable can set the same thing.
+ */
 final class SessionSettings {
 
     @FunctionalInterface
     interface Setting {
-        void applyTo(Connection connection) throws SQLException;
+        void applyTo(Link link) throws SQLException;
     }
 
     private record Entry(long version, Setting setting) {}
 
-    /** An application that keeps sending new {@code SET} statements must not fill the heap. */
+    /** An application that keeps setting new variables must not fill the heap. */
     private static final int MAX_ENTRIES = 1_000;
 
     private final Map<Object, Entry> entries = new LinkedHashMap<>();
     private long version;
 
-    static Setting statement(String sql) {
-        return connection -> {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(sql);
-            }
-        };
+    boolean contains(Object key) {
+        return entries.containsKey(key);
+    }
+
+    /** For a setting that the link already has. */
+    void putOrPin(Object key, Setting setting, Link link) {
+        if (!put(key, setting, link)) {
+            link.pins.add(Pin.Cause.UNKNOWN.pin());
+        }
     }
 
     /**
@@ -48,6 +53,11 @@ final class SessionSettings {
         return true;
     }
 
+    /** Lets a setting that the link already has win over all others. */
+    void moveToEnd(Object key, Link link) {
+        putOrPin(key, Objects.requireNonNull(entries.get(key)).setting(), link);
+    }
+
     boolean isCurrent(Link link) {
         return link.settingsVersion == version;
     }
@@ -56,7 +66,7 @@ final class SessionSettings {
     void applyTo(Link link) throws SQLException {
         for (Entry entry : entries.values()) {
             if (entry.version() > link.settingsVersion) {
-                entry.setting().applyTo(link.connection());
+                entry.setting().applyTo(link);
                 link.settingsVersion = entry.version();
             }
         }

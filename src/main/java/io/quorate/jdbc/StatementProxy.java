@@ -1,21 +1,25 @@
 package io.quorate.jdbc;
 
+import java.sql.BatchUpdateException;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A statement of any kind. It passes each call to a statement of the wrapped driver, and records the calls that are
- * needed to make the same statement on another link.
+ * needed to make the same statement on another link. Making one never waits for a server, because the application
+ * cannot set its timeout earlier.
  */
 final class StatementProxy extends JdbcProxy {
 
@@ -23,13 +27,15 @@ final class StatementProxy extends JdbcProxy {
     private static final Set<String> RESULT_METHODS =
             Set.of("getResultSet", "getUpdateCount", "getLargeUpdateCount", "getMoreResults", "getGeneratedKeys");
 
+    private static final Set<String> LIMIT_METHODS = Set.of("setQueryTimeout", "setMaxRows", "setLargeMaxRows");
+
     private record Binding(Link link, Statement statement) {}
 
     private record Result(ResultSet rows, ResultSet proxy) {}
 
     private final Session session;
     private final Connection connection;
-    private final Invocation creation;
+    private final StatementFactory factory;
     private final String preparedSql;
     private final SqlEffect preparedEffect;
     private final Map<Object, Invocation> options = new LinkedHashMap<>();
@@ -50,19 +56,23 @@ final class StatementProxy extends JdbcProxy {
     private Runnable endStreaming = () -> {};
     private volatile @Nullable Binding binding;
     private volatile boolean isClosed;
-    private volatile boolean isCancelled;
+    private volatile @Nullable Wait wait;
+    private SqlEffect.Kind lastKind = SqlEffect.Kind.NEUTRAL;
+    private Duration queryTimeout = Duration.ZERO;
+    private boolean hasLimit;
+    private long maxParameterCount = -1;
 
     private StatementProxy(Session session, Connection connection, Invocation creation) throws SQLException {
         this.session = session;
         this.connection = connection;
-        this.creation = creation;
+        this.factory = new StatementFactory(session, creation);
         this.preparedSql = creation.returnType() == Statement.class ? "" : creation.first(String.class);
         this.preparedEffect = session.effectOfPrepared(preparedSql);
     }
 
     static Object create(Session session, Connection connection, Invocation creation) throws SQLException {
         StatementProxy proxy = new StatementProxy(session, connection, creation);
-        var unused = session.query(proxy::bind);
+        var unused = session.applyIfConnected(proxy::bind);
         return proxy.as(creation.returnType());
     }
 
@@ -94,6 +104,7 @@ final class StatementProxy extends JdbcProxy {
         return switch (name) {
             case "getConnection" -> connection;
             case "unwrap" -> session.unwrap(link -> call.on(bind(link), Object.class));
+            case "getQueryTimeout" -> (int) queryTimeout.toSeconds();
             case "getWarnings" -> askServer(call);
             default -> read((Statement) self, call);
         };
@@ -110,7 +121,10 @@ final class StatementProxy extends JdbcProxy {
             return;
         }
         if (name.equals("cancel")) {
-            isCancelled = true;
+            Wait current = wait;
+            if (current != null) {
+                current.cancel();
+            }
             var unused = askServer(call);
             return;
         }
@@ -126,7 +140,18 @@ final class StatementProxy extends JdbcProxy {
             default -> {
                 options.remove(name);
                 options.put(name, call);
+                if (LIMIT_METHODS.contains(name)) {
+                    noteLimit(call);
+                }
             }
+        }
+    }
+
+    private void noteLimit(Invocation call) throws SQLException {
+        hasLimit = true;
+        factory.afterLimitChange();
+        if (call.name().equals("setQueryTimeout")) {
+            queryTimeout = Duration.ofSeconds(call.first(Integer.class));
         }
     }
 
@@ -178,39 +203,20 @@ final class StatementProxy extends JdbcProxy {
 
     private @Nullable Object execute(Statement self, Invocation call) throws SQLException {
         boolean isBatch = call.name().endsWith("Batch");
-        boolean hasOwnSql = call.argumentCount() > 0;
-        String sql = hasOwnSql ? call.first(String.class) : preparedSql;
-        SqlEffect effect = hasOwnSql ? session.effectOf(sql) : preparedEffect;
-        isCancelled = false;
+        SqlEffect single = call.argumentCount() > 0 ? session.effectOf(call.first(String.class)) : preparedEffect;
+        SqlEffect effect = isBatch ? Objects.requireNonNullElse(batchEffect, SqlEffect.NEUTRAL) : single;
+        Wait newWait = session.newWait().within(queryTimeout, Wait.Limit.QUERY);
+        wait = newWait;
+        lastKind = effect.kind();
+        boolean endsBatch = isBatch;
         try {
-            return session.execute(
-                    isBatch ? Objects.requireNonNullElse(batchEffect, SqlEffect.NEUTRAL) : effect,
-                    new Session.Execution<Object>() {
-                        @Override
-                        public void bind(Link link) throws SQLException {
-                            if (isCancelled) {
-                                throw new SQLException("Quorate: the statement was cancelled while it waited", "70100");
-                            }
-                            var unused = StatementProxy.this.bind(link);
-                        }
-
-                        @Override
-                        public @Nullable Object run(Link link) throws SQLException {
-                            return send(self, call, link);
-                        }
-
-                        @Override
-                        public boolean isRepeatable() {
-                            return !isBatch && parameters.values().stream().noneMatch(Invocation::hasStream);
-                        }
-
-                        @Override
-                        public String sql() {
-                            return sql;
-                        }
-                    });
+            return session.execute(effect, new Run(self, call, isBatch), newWait);
+        } catch (SQLException e) {
+            // Connector/J keeps a batch that it refuses because the connection is read-only.
+            endsBatch &= e instanceof BatchUpdateException || !"S1009".equals(e.getSQLState());
+            throw e;
         } finally {
-            if (isBatch) {
+            if (endsBatch) {
                 clearBatch();
                 // Otherwise a batch that was never sent would stay in the wrapped statement.
                 discardWrappedBatch();
@@ -218,9 +224,76 @@ final class StatementProxy extends JdbcProxy {
         }
     }
 
+    private final class Run implements Execution<Object> {
+        private final Statement self;
+        private final Invocation call;
+        private final boolean isBatch;
+        private boolean switchesCatalog;
+        private boolean isInOtherDatabase;
+        private Optional<String> database = Optional.empty();
+
+        Run(Statement self, Invocation call, boolean isBatch) {
+            this.self = self;
+            this.call = call;
+            this.isBatch = isBatch;
+        }
+
+        @Override
+        public void bind(Link link) throws SQLException {
+            var unused = StatementProxy.this.bind(link);
+            if (needsServer()) {
+                factory.beforeUse();
+            }
+            isInOtherDatabase = factory.isInOtherDatabase();
+            switchesCatalog = isInOtherDatabase && factory.switchesCatalog();
+            database = factory.database();
+        }
+
+        private boolean needsServer() {
+            return !isBatch || !batch.isEmpty();
+        }
+
+        @Override
+        public @Nullable Object run(Link link) throws SQLException {
+            Object result = send(self, call, link);
+            if (needsServer()) {
+                factory.afterUse();
+            }
+            return result;
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return !isBatch && parameters.values().stream().noneMatch(Invocation::hasStream);
+        }
+
+        @Override
+        public Optional<String> database() {
+            return database;
+        }
+
+        @Override
+        public Optional<String> textParameter(int index) {
+            Invocation setter = parameters.get(index);
+            return setter != null && setter.argument(1) instanceof String text ? Optional.of(text) : Optional.empty();
+        }
+
+        @Override
+        public boolean switchesCatalog() {
+            return switchesCatalog;
+        }
+
+        @Override
+        public boolean hasOwnVariables() {
+            return switchesCatalog || (isInOtherDatabase && database.isEmpty()) || (hasLimit && session.isMariaDb());
+        }
+    }
+
     private void discardWrappedBatch() {
         try {
-            bound().statement().clearBatch();
+            if (binding != null) {
+                bound().statement().clearBatch();
+            }
         } catch (SQLException e) {
             // The statement is closed, so it cannot run the batch.
         }
@@ -242,7 +315,8 @@ final class StatementProxy extends JdbcProxy {
     private ResultSet wrap(Statement self, ResultSet rows) {
         if (lastResult == null || lastResult.rows() != rows) {
             lastResult = new Result(
-                    rows, ResultProxy.of(session, bound().link(), rows, self, endStreaming, this::closeIfComplete));
+                    rows,
+                    ResultProxy.of(session, bound().link(), lastKind, rows, self, endStreaming, this::closeIfComplete));
         }
         return lastResult.proxy();
     }
@@ -257,14 +331,22 @@ final class StatementProxy extends JdbcProxy {
 
     private boolean hasClosedItself() {
         try {
-            return !bound().link().isAborted() && bound().statement().isClosed();
+            return binding != null
+                    && !bound().link().isAborted()
+                    && bound().statement().isClosed();
         } catch (SQLException e) {
             return false;
         }
     }
 
     private @Nullable Object read(Statement self, Invocation call) throws SQLException {
-        Binding current = bound();
+        if (call.name().endsWith("MetaData")) {
+            return session.query(link -> describe(call, link));
+        }
+        Binding current = binding;
+        if (current == null) {
+            return session.query(link -> call.on(bind(link)));
+        }
         boolean isResult = RESULT_METHODS.contains(call.name()) || call.declaringType() == CallableStatement.class;
         try {
             if (isResult || !hasMissedCall) {
@@ -273,10 +355,18 @@ final class StatementProxy extends JdbcProxy {
             }
         } catch (SQLException e) {
             if (isResult || !current.link().isLostBy(e)) {
-                throw session.explain(e, current.link());
+                throw session.explain(e, lastKind, current.link());
             }
         }
         return session.query(link -> call.on(bind(link)));
+    }
+
+    private @Nullable Object describe(Invocation call, Link link) throws SQLException {
+        Statement statement = bind(link);
+        factory.beforeUse();
+        Object description = call.on(statement);
+        factory.afterUse();
+        return description;
     }
 
     /**
@@ -284,7 +374,13 @@ final class StatementProxy extends JdbcProxy {
      * not recorded.
      */
     private void pass(Invocation call) throws SQLException {
-        Binding current = bound();
+        Binding current = binding;
+        if (current == null || hasMissedCall) {
+            if (mayBeInvalid(call)) {
+                var unused = session.query(link -> call.on(bind(link)));
+            }
+            return;
+        }
         try {
             var unused = call.on(current.statement());
         } catch (SQLException e) {
@@ -292,14 +388,32 @@ final class StatementProxy extends JdbcProxy {
                 throw e;
             }
             hasMissedCall = true;
+            pass(call);
         }
+    }
+
+    /** Whether the wrapped driver has to judge a limit or the index of a parameter. */
+    private boolean mayBeInvalid(Invocation call) {
+        if (!(call.argument(0) instanceof Number number)) {
+            return false;
+        }
+        if (call.declaringType() == Statement.class) {
+            return number.longValue() < 0;
+        }
+        if (maxParameterCount < 0) {
+            maxParameterCount = preparedSql.chars().filter(c -> c == '?').count();
+        }
+        return number.longValue() < 1 || number.longValue() > maxParameterCount;
     }
 
     /** Without its server, a statement has no warnings and nothing to cancel. */
     private @Nullable Object askServer(Invocation call) throws SQLException {
-        Binding current = bound();
-        try {
-            return current.link().isAborted() ? null : call.on(current.statement());
+        Binding current = binding;
+        if (current == null || current.link().isAborted()) {
+            return null;
+        }
+        try (Wait.Guard unused = current.link().sockets.adoptOnThisThread()) {
+            return call.on(current.statement());
         } catch (SQLException e) {
             if (current.link().isLostBy(e)) {
                 return null;
@@ -319,16 +433,10 @@ final class StatementProxy extends JdbcProxy {
         if (old != null && old.link() == link) {
             return old.statement();
         }
-        Statement statement = creation.on(link.connection(), Statement.class);
+        Statement statement = factory.create(link, this::replayOn);
         link.addOwner();
         Binding next = new Binding(link, statement);
         if (old != null) {
-            try {
-                replayOn(statement);
-            } catch (SQLException e) {
-                release(next);
-                throw e;
-            }
             release(old);
         }
         binding = next;
@@ -337,6 +445,9 @@ final class StatementProxy extends JdbcProxy {
     }
 
     private void replayOn(Statement statement) throws SQLException {
+        if (options.isEmpty() && batch.isEmpty() && parameters.isEmpty()) {
+            return;
+        }
         if ((!isBatchHeldBack && batch.stream().anyMatch(Invocation::hasStream))
                 || parameters.values().stream().anyMatch(Invocation::hasStream)) {
             throw SqlErrors.cannotMove("a stream parameter that has been passed on");
@@ -357,7 +468,9 @@ final class StatementProxy extends JdbcProxy {
     private void close() {
         if (!isClosed) {
             isClosed = true;
-            release(bound());
+            if (binding != null) {
+                release(bound());
+            }
         }
     }
 
@@ -374,6 +487,6 @@ final class StatementProxy extends JdbcProxy {
 
     @Override
     public String toString() {
-        return bound().statement().toString();
+        return binding == null ? preparedSql : bound().statement().toString();
     }
 }

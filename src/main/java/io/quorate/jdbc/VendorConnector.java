@@ -1,32 +1,26 @@
 package io.quorate.jdbc;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/**
- * Opens links with the application's own driver. That driver gets its socket from here, because closing the socket is
- * the only abort that never blocks: MariaDB's {@code abort} first connects to the server, which may hang.
- */
+/** Opens links with the application's own driver. */
 final class VendorConnector implements Link.Connector {
 
     private static final String CONNECT_TIMEOUT_MILLIS = "5000";
 
-    /** The link that this thread is opening, until it has a socket. */
-    private static final ThreadLocal<@Nullable Opening> OPENING = new ThreadLocal<>();
-
-    private static final class Opening {
-        final Link link;
-        boolean hasSocket;
-
-        Opening(Link link) {
-            this.link = link;
-        }
-    }
+    /** Servers track the time zone by default, and MariaDB Connector/J relies on the variables that it has added. */
+    private static final String TRACK_VARIABLES = SessionValues.TRACKED.stream()
+            .filter(name -> !name.equals("@@time_zone"))
+            .map(name -> "," + name.substring(2))
+            .collect(Collectors.joining(
+                    "",
+                    "SET session_track_system_variables = CONCAT(@@session.session_track_system_variables, '",
+                    "')"));
 
     private final DriverUrl url;
     private final Driver driver;
@@ -47,6 +41,9 @@ final class VendorConnector implements Link.Connector {
         }
         if (!url.setsVendorProperty("connectTimeout")) {
             properties.setProperty("connectTimeout", CONNECT_TIMEOUT_MILLIS);
+        }
+        if (!url.isMariaDb() && !url.setsVendorProperty("trackSessionState")) {
+            properties.setProperty("trackSessionState", "true");
         }
         // Connector/J's connectTimeout does not cover the handshake.
         hasOwnSocketTimeout = !url.isMariaDb() && !url.setsVendorProperty("socketTimeout");
@@ -85,38 +82,33 @@ final class VendorConnector implements Link.Connector {
 
     @Override
     public Connection connect(Link link) throws SQLException {
-        Opening opening = new Opening(link);
-        OPENING.set(opening);
+        link.onAbort(link.sockets::close);
         Connection connection;
-        try {
+        try (Wait.Guard unused = link.sockets.adoptOnThisThread()) {
             connection = driver.connect(url.vendorUrl(link.server), (Properties) properties.clone());
-        } finally {
-            OPENING.remove();
         }
-        if (!opening.hasSocket) {
+        if (link.sockets.isEmpty()) {
             link.onAbort(() -> abortInBackground(connection));
         }
+        link.status = ServerStatus.of(connection, url.isMariaDb());
+        link.isMariaDbServer =
+                connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+        trackVariables(connection);
         if (hasOwnSocketTimeout) {
             connection.setNetworkTimeout(Runnable::run, 0);
         }
         return connection;
     }
 
-    /** The drivers also call this for connections of their own, which cancel queries. */
-    static Socket newSocket() {
-        Socket socket = new Socket();
-        Opening opening = OPENING.get();
-        if (opening != null) {
-            opening.hasSocket = true;
-            opening.link.onAbort(() -> {
-                try {
-                    socket.close();
-                } catch (IOException e) {
-                    // The socket is unusable in any case.
-                }
-            });
+    private static void trackVariables(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(TRACK_VARIABLES);
+        } catch (SQLException e) {
+            // An old server has no session tracking.
+            if (connection.isClosed()) {
+                throw new SQLException(e.getMessage(), e.getSQLState(), new IOException(e));
+            }
         }
-        return socket;
     }
 
     private static void abortInBackground(Connection connection) {

@@ -155,11 +155,8 @@ class JdbcDriverIT {
             checks.add(resultsStayReadable(closeLater(fixture.connect(mode))));
         }
         checks.add(metadataStaysReadable(closeLater(fixture.connect())));
-        for (String sql : List.of(
-                "CREATE TEMPORARY TABLE scratch (n INT)",
-                "SET @total = 1",
-                "SELECT GET_LOCK('job', 0)",
-                "CALL twice(1, @b)")) {
+        for (String sql :
+                List.of("CREATE TEMPORARY TABLE scratch (n INT)", "SELECT GET_LOCK('job', 0)", "CALL twice(1, @b)")) {
             checks.add(stateFails(closeLater(fixture.connect()), sql));
         }
 
@@ -233,7 +230,7 @@ class JdbcDriverIT {
         continuing.rollback();
         assertFails("40001", committing::commit);
         assertFails("40001", () -> switching.setAutoCommit(true));
-        assertFails("08006", () -> remainingRows(rows));
+        assertFails("08007", () -> remainingRows(rows));
         statement.close();
         insert(streaming, 4);
         for (Connection connection : List.of(continuing, committing, switching)) {
@@ -283,7 +280,7 @@ class JdbcDriverIT {
         SandboxServer primary = fixture.primary();
         JdbcLoad load = closeLater(new JdbcLoad()).addPool(fixture.url());
         Connection pinned = closeLater(fixture.connect());
-        execute(pinned, "SET @total = 5");
+        execute(pinned, "CREATE TEMPORARY TABLE scratch SELECT 5 AS total");
         load.awaitProgress();
         try (Connection other = JdbcFixture.open(vendor.plainUrl(primary));
                 Statement slow = other.createStatement()) {
@@ -299,7 +296,7 @@ class JdbcDriverIT {
 
         assertThat(load.stopWithoutErrors()).isEqualTo(fixture.rows());
         assertThat(portOf(pinned)).isEqualTo(primary.port());
-        assertThat(value(pinned, "SELECT @total")).isEqualTo("5");
+        assertThat(value(pinned, "SELECT total FROM scratch")).isEqualTo("5");
     }
 
     // ---- failures
@@ -328,7 +325,7 @@ class JdbcDriverIT {
             calls.add(new BlockedCall(inTransaction(fixture, transport), Connection::rollback, "success"));
             calls.add(new BlockedCall(closeLater(fixture.connect(transport)), idle -> insert(idle, 3), "08007"));
             calls.add(new BlockedCall(
-                    closeLater(fixture.connect(transport)), idle -> value(idle, "SELECT MAX(n) FROM item"), "08006"));
+                    closeLater(fixture.connect(transport)), idle -> value(idle, "SELECT MAX(n) FROM item"), "08007"));
             untouched.add(inTransaction(fixture, transport));
             assertThat(value(untouched.get(untouched.size() - 1), "SHOW STATUS LIKE 'Ssl_cipher'")
                             .isEmpty())

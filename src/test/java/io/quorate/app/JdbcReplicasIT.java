@@ -74,6 +74,34 @@ class JdbcReplicasIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void readsContinueWhileThePrimaryStaysDown(Vendor vendor, @TempDir Path folder) throws Exception {
+        try (JdbcFixture fixture = new JdbcFixture(vendor, folder);
+                Connection old = fixture.connect(READ_REPLICAS);
+                JdbcLoad load = new JdbcLoad()) {
+            fixture.cluster.operator().command("disable-global-recoveries");
+            fixture.primary().kill();
+            awaitThat("the node has seen the failure")
+                    .until(() -> !fixture.cluster
+                            .node()
+                            .readModel()
+                            .view()
+                            .member(fixture.primary().key())
+                            .orElseThrow()
+                            .isLastCheckValid());
+
+            try (Connection pooled = load.newPool(fixture.url(READ_REPLICAS), 2).getConnection()) {
+                for (Connection connection : List.of(old, pooled)) {
+                    assertThat(connection.isValid(30)).isTrue();
+                    connection.setReadOnly(true);
+                    assertThat(portOf(connection))
+                            .isNotEqualTo(fixture.primary().port());
+                }
+            }
+        }
+    }
+
     /** Any error of a query fails the test. */
     private static void awaitServers(List<Connection> readers, SandboxServer... expected) {
         awaitThat("the reads go to " + List.of(expected)).untilAsserted(() -> {

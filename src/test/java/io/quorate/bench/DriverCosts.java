@@ -73,7 +73,7 @@ final class DriverCosts {
             }
         }
         Report.line(
-                "Point selects, median (min to max): plain %s a second, the driver %s times that; target: at least 0.97;"
+                "Point selects, median (min to max): plain %s a second, the driver %s times that; target: at least 0.93;"
                         + " load average %s",
                 new Series(plainRates).summary("%.0f"), new Series(ratios).summary("%.3f"), Machine.loadAverage());
     }

@@ -78,7 +78,6 @@ final class FakeConnection {
     private final List<Write> uncommitted = new ArrayList<>();
     private int savepoint = -1;
     private int lastInsertId;
-    private boolean hasInserted;
     private long timeoutMillis = NEVER;
     private boolean isCut;
 
@@ -98,6 +97,10 @@ final class FakeConnection {
         world.log(client + " connects to " + link.server + " as " + link.role);
         world.connections.add(connection);
         client.connections.add(connection);
+        link.status = new ServerStatus(
+                () -> (connection.isInTransaction ? ServerStatus.IN_TRANSACTION : 0)
+                        | (connection.isAutoCommit ? ServerStatus.AUTOCOMMIT : 0),
+                () -> 0);
         link.onAbort(connection::cut);
         connection.isCut |= connection.server.health == Health.DOWN;
         connection.travel(CONNECT_TIMEOUT_MILLIS);
@@ -138,6 +141,8 @@ final class FakeConnection {
                 client.checkStatement(this, /* isWrite= */ sql.startsWith("INSERT") || sql.startsWith("CREATE TABLE"));
             }
         }
+        boolean hadLostStatus = client.hasLostStatus;
+        client.hasLostStatus |= sql.startsWith("SHOW");
         travel(timeoutMillis);
         int result;
         try {
@@ -149,21 +154,32 @@ final class FakeConnection {
             throw e;
         }
         travel(timeoutMillis);
+        client.hasLostStatus = hadLostStatus;
         return result;
     }
 
+    /** Answers the driver's questions about the session. */
+    private int inspect(String sql) {
+        if (sql.contains("<>")) {
+            return sql.contains("<> " + lastInsertId + " ") ? 0 : 1;
+        }
+        return sql.contains("LAST_INSERT_ID")
+                ? lastInsertId
+                : (Integer) Objects.requireNonNull(settings.get(sql.contains("DATABASE") ? "database" : "zone"));
+    }
+
     private int run(String sql) throws ServerError {
+        if (sql.contains("CAST(") || sql.contains("<>")) {
+            return inspect(sql);
+        }
         switch (sql) {
             case "SELECT @@global.read_only IN (0, 'OFF') LIMIT 1" -> {
                 wasFoundWritable |= server.isWritable;
                 isCheckedSinceHold = server.isWritable && !world.feed.isHeld();
                 return server.isWritable ? 1 : 0;
             }
-            case "SELECT LAST_INSERT_ID() <> 0 LIMIT 1" -> {
-                return hasInserted ? 1 : 0;
-            }
             case LAST_INSERT_ID -> {
-                return lastInsertId;
+                return lastInsertId - 1;
             }
             case SELECT -> {
                 touchTable();
@@ -195,7 +211,9 @@ final class FakeConnection {
                 }
                 isAutoCommit = true;
             }
-            case "ping" -> {}
+            case "ping", "SHOW WARNINGS LIMIT 1" -> {}
+            case "SET SESSION TRANSACTION READ ONLY" -> isReadOnly = true;
+            case "USE orders", "USE `orders`" -> settings.remove("database");
             default ->
                 runWithValue(sql, Integer.parseInt(NOT_DIGITS.matcher(sql).replaceAll("")));
         }
@@ -203,6 +221,10 @@ final class FakeConnection {
     }
 
     private void runWithValue(String sql, int value) throws ServerError {
+        if (sql.startsWith("SET last_insert_id")) {
+            lastInsertId = value;
+            return;
+        }
         if (sql.startsWith("SET") || sql.startsWith("USE")) {
             settings.put(sql.startsWith("SET") ? "zone" : "database", value);
             return;
@@ -223,8 +245,7 @@ final class FakeConnection {
         if (isDdl) {
             commit();
         } else {
-            lastInsertId = value;
-            hasInserted = true;
+            lastInsertId = value + 1;
             endStatement();
         }
     }
@@ -296,6 +317,13 @@ final class FakeConnection {
             case "getAutoCommit" -> {
                 return isAutoCommit;
             }
+            case "getNetworkTimeout" -> {
+                return 0;
+            }
+            case "getCatalog" -> {
+                return "orders";
+            }
+            case "getSchema", "setSchema" -> {}
             case "createStatement", "prepareStatement" -> {
                 String sql = arguments.length == 0 ? "" : (String) arguments[0];
                 if (!sql.isEmpty()) {
@@ -330,8 +358,8 @@ final class FakeConnection {
     }
 
     private void change(String name, Object[] arguments) throws SQLException {
-        if (name.equals("rollback") && arguments.length == 0 && isAutoCommitInDriver && !isClosed) {
-            throw new ServerError("Can't call rollback when autocommit=true", "08003", 0);
+        if (name.matches("commit|rollback") && arguments.length == 0 && isAutoCommitInDriver && !isClosed) {
+            throw new ServerError("Can't end a transaction when autocommit=true", "08003", 0);
         }
         var unused = roundTrip(
                 switch (name) {
@@ -391,7 +419,7 @@ final class FakeConnection {
                 case "setInt" -> parameter = (Integer) arguments[1];
                 case "addBatch" -> batch.add(sql(arguments));
                 case "clearBatch" -> batch.clear();
-                case "close" -> {}
+                case "close", "setEscapeProcessing" -> {}
                 default -> throw new UnsupportedOperationException(name);
             }
             return null;
@@ -409,7 +437,7 @@ final class FakeConnection {
         return implement(ResultSet.class, (name, arguments) -> switch (name) {
             case "next" -> true;
             case "getBoolean" -> value != 0;
-            case "getInt" -> value;
+            case "getInt", "getObject" -> value;
             case "close" -> null;
             default -> throw new UnsupportedOperationException(name);
         });

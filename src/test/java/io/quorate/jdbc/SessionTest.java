@@ -2,6 +2,7 @@ package io.quorate.jdbc;
 
 import static io.quorate.jdbc.SimClient.OK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.Route;
 import io.quorate.client.ServerKey;
@@ -15,6 +16,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripted cases in the driver's simulation. Each call of a {@link SimClient} also checks the invariants. */
 class SessionTest {
@@ -47,7 +50,8 @@ class SessionTest {
 
         moveTo(db2);
 
-        assertThat(client.commit(/* asSql= */ true)).isEqualTo("08007");
+        succeed(client.commit(/* asSql= */ true));
+        assertThat(client.committedWrites).isOne();
     }
 
     @Test
@@ -188,6 +192,53 @@ class SessionTest {
         assertThat(idle).containsExactly(db1.key);
     }
 
+    @ParameterizedTest
+    @CsvSource({"open, true", "begun, true", "none, false"})
+    void aHoldAdmitsOnlyASecondConnectionThatOpenWorkMayAwait(String thread, boolean isAdmitted) {
+        connect();
+        SimClient begun = new SimClient(world, "begun");
+        SimClient second = new SimClient(world, "second");
+        succeed(begun.open(""), second.open("quorateWaitMilliseconds=100"));
+        world.thread = "open";
+        succeed(client.begin(), client.insert());
+        world.thread = "begun";
+        succeed(begun.setAutoCommit(/* isOn= */ false, /* asSql= */ false));
+        world.feed.deliver(hold());
+
+        world.thread = thread;
+        assertThat(second.setZone(1)).isEqualTo(isAdmitted ? OK : "08001");
+
+        succeed(client.commit(/* asSql= */ true));
+        assertThat(second.setZone(2)).as("after the drain").isEqualTo("08001");
+    }
+
+    @Test
+    void validationKeepsItsTimeout() throws SQLException {
+        connect();
+        world.servers.forEach(server -> server.health = Health.HUNG);
+        long start = world.millis();
+
+        assertThat(client.connection().isValid(1)).isFalse();
+        assertThat(world.millis() - start).as("simulated time").isBetween(990L, 1_010L);
+    }
+
+    @Test
+    void aLoginKeepsItsTimeout() throws SQLException {
+        connect();
+        db1.health = Health.HUNG;
+        DriverUrl url = new DriverUrl("jdbc:quorate:mysql://node/shop", new Properties());
+        long start = world.millis();
+
+        assertThatThrownBy(() -> Session.open(
+                        url,
+                        world.router,
+                        link -> FakeConnection.open(world, client, link),
+                        Duration.ofSeconds(1),
+                        () -> {}))
+                .isInstanceOf(SQLException.class);
+        assertThat(world.millis() - start).as("simulated time").isBetween(990L, 1_010L);
+    }
+
     @Test
     void aFollowerCannotBringBackAFencedPrimaryOrAnOlderRoute() {
         connect();
@@ -232,7 +283,7 @@ class SessionTest {
         world.kill(db1);
         db2.isWritable = true;
 
-        assertThat(List.of(client.select(), client.insert())).containsExactly("08006", OK);
+        assertThat(List.of(client.select(), client.insert())).containsExactly("08007", OK);
     }
 
     @Test

@@ -145,7 +145,8 @@ final class SimApplication {
         }
         var unused = attemptWork();
         RECOVERS.require(attemptWork() || client.isClosed(), name + " does not work");
-        RECOVERS.require(!client.isClosed() || leavesState, name + " was closed without a reason");
+        RECOVERS.require(
+                !client.isClosed() || leavesState || client.hasLostStatus, name + " was closed without a reason");
     }
 
     private boolean attemptWork() {

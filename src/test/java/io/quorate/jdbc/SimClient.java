@@ -17,6 +17,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ final class SimClient {
     final List<FakeConnection> connections = new ArrayList<>();
     int committedWrites;
 
+    /** Whether the driver could not learn what a failed statement has left. */
+    boolean hasLostStatus;
+
     private final SimWorld world;
     private final String name;
     private final Map<String, Object> settings = new TreeMap<>();
@@ -81,7 +85,9 @@ final class SimClient {
     /** Whether the server has the transaction that {@code BEGIN} opened. DDL and deadlocks end it. */
     private boolean isExplicit;
 
+    private boolean hasOptions;
     private boolean hasOnlyOptions;
+    private boolean hasFailedCommit;
     private boolean isDoomed;
     private boolean hadOpenWork;
     private boolean wasHeld;
@@ -99,7 +105,7 @@ final class SimClient {
                     url,
                     world.router,
                     link -> FakeConnection.open(world, this, link),
-                    url.waitLimit(),
+                    Duration.ZERO,
                     () -> releases++));
             try {
                 statement = connection.createStatement();
@@ -145,6 +151,7 @@ final class SimClient {
     String insertPrepared(int rows) {
         return call("insert " + rows + " prepared", Role.DATA, () -> {
             insert = insert == null ? connection().prepareStatement(FakeConnection.INSERT) : insert;
+            insert.clearBatch();
             int first = writes.size();
             for (int row = 0; row < rows; row++) {
                 insert.setInt(1, newWrite());
@@ -166,6 +173,7 @@ final class SimClient {
         return call("insert unwrapped", Role.PLAIN, () -> {
             FakeConnection unwrapped = connection().unwrap(FakeConnection.class);
             isUnwrapped = true;
+            hasTransaction = true;
             int id = newWrite();
             try {
                 unwrapped.insertDirectly(id);
@@ -230,7 +238,9 @@ final class SimClient {
     String begin() {
         return call("begin", Role.COMMITS, () -> {
             execute("BEGIN");
+            boolean takesOptions = hasOnlyOptions;
             acknowledgeCommit();
+            hasOptions = takesOptions;
             hasTransaction = true;
             isExplicit = true;
         });
@@ -246,12 +256,17 @@ final class SimClient {
             endTransaction();
             hasTransaction = true;
             hasOnlyOptions = true;
+            hasOptions = true;
         });
     }
 
     String commit(boolean asSql) {
         return call("commit", Role.COMMITS, () -> {
-            either(asSql, "COMMIT", () -> connection().commit());
+            // The wrapped driver knows of no transaction that SQL has begun.
+            either(
+                    asSql || connection().getAutoCommit(),
+                    "COMMIT",
+                    () -> connection().commit());
             acknowledgeCommit();
         });
     }
@@ -260,7 +275,10 @@ final class SimClient {
         // It ends the transaction even if no server is left to run the statement.
         return call("rollback", Role.PLAIN, () -> {
             try {
-                either(asSql, "ROLLBACK", () -> connection().rollback());
+                either(
+                        asSql || (hasTransaction && connection().getAutoCommit()),
+                        "ROLLBACK",
+                        () -> connection().rollback());
             } catch (ServerError e) {
                 // The wrapped driver knows of no transaction that SQL has begun.
                 if (hasTransaction || !isAutoCommit) {
@@ -281,7 +299,11 @@ final class SimClient {
                     () -> connection().setAutoCommit(isOn));
             isAutoCommit = isOn;
             if (commits) {
+                boolean keepsOptions = hasOptions;
                 acknowledgeCommit();
+                hasOnlyOptions = keepsOptions;
+                hasOptions = keepsOptions;
+                hasTransaction = keepsOptions;
             }
         });
     }
@@ -316,7 +338,12 @@ final class SimClient {
         return set(
                 "database",
                 number,
-                () -> either(asSql, "USE db" + number, () -> connection().setCatalog("db" + number)));
+                () -> either(asSql, "USE db" + number, () -> {
+                    connection().setCatalog("db" + number);
+                    // Older statements would keep their catalog, which the fake connection does not model.
+                    statement = connection().createStatement();
+                    insert = null;
+                }));
     }
 
     String setZone(int hours) {
@@ -402,6 +429,7 @@ final class SimClient {
         attempted.clear();
         hasTransaction = false;
         hasOnlyOptions = false;
+        hasOptions = false;
         isDoomed = false;
     }
 
@@ -418,6 +446,11 @@ final class SimClient {
         try {
             call.run();
             ROLLED_BACK.require(role != Role.DATA || !isDoomed, "a statement ran in a lost transaction");
+            if (hasOnlyOptions && role == Role.DATA && what.matches("insert.*|select|stream")) {
+                hasOptions = !isAutoCommit;
+                hasTransaction = !isAutoCommit;
+                hasOnlyOptions = false;
+            }
         } catch (ServerError e) {
             state = e.getSQLState();
             world.log(name + " gets the server's " + e.getErrorCode());
@@ -450,7 +483,7 @@ final class SimClient {
 
     private void judgeLoss(String state, Role role) {
         boolean wasInTransaction = hasTransaction || (!isAutoCommit && role == Role.DATA);
-        if (state.equals("40001")) {
+        if (state.equals("40001") && !(hasFailedCommit && role == Role.COMMITS && !hasTransaction)) {
             ROLLED_BACK.require(wasInTransaction, "40001 outside a transaction");
             for (Write write : attempted) {
                 ROLLED_BACK.require(write.committedOn == null, "40001, but a write is committed");
@@ -458,7 +491,8 @@ final class SimClient {
             }
         }
         if (state.equals("40001") || state.equals("08007")) {
-            isDoomed = wasInTransaction;
+            isDoomed = wasInTransaction && (!isAutoCommit || isExplicit);
+            hasFailedCommit |= role == Role.COMMITS;
             if (role == Role.COMMITS) {
                 endTransaction();
             }
@@ -485,10 +519,6 @@ final class SimClient {
             WRITABLE.require(target.isReadOnly && (isReadOnly || hasTransaction), "a reader got a writer's statement");
             world.coverage.add("statement on a reader");
         }
-        if (hasOnlyOptions && isAutoCommit) {
-            hasTransaction = false;
-        }
-        hasOnlyOptions = false;
     }
 
     @Override

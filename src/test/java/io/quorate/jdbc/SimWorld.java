@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,10 @@ final class SimWorld implements Router.Clock {
     /** Lets a scripted case act right after a handshake. */
     Runnable onConnected = () -> {};
 
+    /** Lets a scripted case name the calling thread. Otherwise no two calls share one. */
+    @Nullable
+    String thread;
+
     private final List<String> trace = new ArrayList<>();
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::order));
@@ -96,6 +101,22 @@ final class SimWorld implements Router.Clock {
     @Override
     public void await(CountDownLatch change, long nanos) {
         var unused = waitUntil(() -> change.getCount() == 0, (nanos + MILLISECOND - 1) / MILLISECOND);
+    }
+
+    @Override
+    public Runnable schedule(long nanos, Runnable action) {
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        after(nanos / MILLISECOND, () -> {
+            if (!isCancelled.get()) {
+                action.run();
+            }
+        });
+        return () -> isCancelled.set(true);
+    }
+
+    @Override
+    public Object currentThread() {
+        return thread == null ? new Object() : thread;
     }
 
     void after(long delayMillis, Runnable action) {

@@ -37,7 +37,12 @@ class SqlEffectTest {
             OTHER          | SELECT 1 INTO OUTFILE 'f'
             BEGIN          | begin work
             BEGIN          | START TRANSACTION READ ONLY
-            BEGIN          | SET TRANSACTION ISOLATION LEVEL SERIALIZABLE
+            OPTIONS        | SET @@transaction_read_only = 1
+            AUTOCOMMIT_OFF | SET `autocommit`=0
+            COMMIT         | COMMIT AND CHAIN
+            OTHER          | SET @@global.max_connections = 10
+            WRITE          | SET STATEMENT max_statement_time = 1 FOR DELETE FROM t
+            OPTIONS        | SET TRANSACTION ISOLATION LEVEL SERIALIZABLE
             COMMIT         | Commit
             ROLLBACK       | ROLLBACK WORK
             AUTOCOMMIT_OFF | SET @@session.autocommit := 0
@@ -48,7 +53,28 @@ class SqlEffectTest {
             SETTING        | USE `a;b`
             """)
     void statementsThatCanMove(Kind kind, String sql) {
-        assertThat(SqlEffect.of(sql, false)).isEqualTo(SqlEffect.of(kind));
+        assertThat(effectOf(sql).kind()).isEqualTo(kind);
+        assertThat(effectOf(sql).pins()).isEmpty();
+        assertThat(effectOf(sql).reads()).isEmpty();
+    }
+
+    private static SqlEffect effectOf(String sql) {
+        return SqlAnalysis.of(sql, /* movesAfterCall= */ false, /* hasBackslashEscapes= */ true);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            @`a b`             | SET@`A b` = 1
+            @`a.b`,@`c`        | SELECT a, b INTO @a.b, @c FROM t
+            @`a`               | SELECT 1--1, @a := @b
+            @`a`               | CALL p(@a)
+            @@sql_mode         | SET sql_mode = CONCAT(@@sql_mode, ',ANSI')
+            @@sort_buffer_size | SET sort_buffer_size = @@join_buffer_size
+            @@time_zone        | SET autocommit = 0, LOCAL time_zone = ?
+            DATABASE()         | SELECT 1; DROP SCHEMA a
+            """)
+    void theValuesToReadAfterwards(String names, String sql) {
+        assertThat(effectOf(sql).changes()).containsExactly(names.split(","));
     }
 
     @ParameterizedTest
@@ -60,23 +86,8 @@ class SqlEffectTest {
                 "SELECT get_lock ('a', 1)",
                 "SELECT `GET_LOCK`('a', 1)",
                 "DO GET_LOCK('a', 1)",
-                "SET @a = 1",
-                "SET@`a b` = 1",
-                "SELECT a INTO @a FROM t",
-                "SELECT 1--1, @a := 2",
-                "UPDATE t SET a = (@a := a)",
-                "SET sql_mode = CONCAT(@@sql_mode, ',ANSI')",
-                "SET sort_buffer_size = @@join_buffer_size",
-                "SET time_zone = ?",
-                "SET GLOBAL max_connections = 10",
-                "SET @@global.max_connections = 10",
-                "SET autocommit = 0, time_zone = 'UTC'",
                 "SET insert_id = 5",
                 "SET gtid_next = 'AUTOMATIC'",
-                "SET STATEMENT max_statement_time = 1 FOR DELETE FROM t",
-                "SELECT 1; SET time_zone = 'UTC'",
-                "BEGIN; DELETE FROM t",
-                "COMMIT AND CHAIN",
                 "BEGIN NOT ATOMIC DELETE FROM t; END",
                 "LOCK TABLES t WRITE",
                 "XA START 'a'",
@@ -86,16 +97,16 @@ class SqlEffectTest {
                 "FROBNICATE"
             })
     void statementsThatLeaveStateAreNeverRepeatedFreely(String sql) {
-        SqlEffect effect = SqlEffect.of(sql, false);
+        SqlEffect effect = effectOf(sql);
 
-        assertThat(effect.state()).isNotNull();
+        assertThat(effect.pins()).isNotEmpty();
         assertThat(effect.kind()).isIn(Kind.READ, Kind.WRITE, Kind.OTHER);
     }
 
     @Test
     void aDeclaredProcedureLeavesNoStateButMayCommit() {
-        assertThat(SqlEffect.of("CALL p()", true)).isEqualTo(SqlEffect.of(Kind.OTHER));
-        assertThat(SqlEffect.of("CALL p(@a)", true).state()).isNotNull();
+        assertThat(SqlAnalysis.of("CALL p()", /* movesAfterCall= */ true, /* hasBackslashEscapes= */ true))
+                .isEqualTo(SqlEffect.of(Kind.OTHER));
     }
 
     @ParameterizedTest
@@ -115,16 +126,14 @@ class SqlEffectTest {
             NONE           | INSERT INTO identity (a) VALUES (1)
             """)
     void statementsThatAskForAnEarlierResult(Dependency dependency, String sql) {
-        assertThat(SqlEffect.of(sql, false).dependency()).isEqualTo(dependency);
+        assertThat(effectOf(sql).dependency()).isEqualTo(dependency);
     }
 
     @Test
     void aListOfStatementsKeepsOnlyTheDependenciesThatItCannotMeetItself() {
-        assertThat(SqlEffect.of("INSERT INTO t VALUES (); SELECT LAST_INSERT_ID()", false)
-                        .dependency())
+        assertThat(effectOf("INSERT INTO t VALUES (); SELECT LAST_INSERT_ID()").dependency())
                 .isEqualTo(Dependency.NONE);
-        assertThat(SqlEffect.of("SELECT a FROM t; SELECT LAST_INSERT_ID()", false)
-                        .dependency())
+        assertThat(effectOf("SELECT a FROM t; SELECT LAST_INSERT_ID()").dependency())
                 .isEqualTo(Dependency.INSERT_ID);
     }
 
@@ -158,7 +167,7 @@ class SqlEffectTest {
         for (int i = 0; i < 20_000; i++) {
             StringBuilder sql = new StringBuilder();
             random.ints(random.nextInt(7), 0, pieces.size()).forEach(piece -> sql.append(pieces.get(piece)));
-            assertThat(SqlEffect.of(sql.toString(), false).kind()).as("%s", sql).isNotNull();
+            assertThat(effectOf(sql.toString()).kind()).as("%s", sql).isNotNull();
         }
     }
 }
