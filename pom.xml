@@ -52,6 +52,9 @@
     <archunit.version>1.5.0</archunit.version>
     <jsonschema.version>2.0.1</jsonschema.version>
     <mariadb.connector.version>3.5.11</mariadb.connector.version>
+    <flyway.version>12.11.0</flyway.version>
+    <!-- Version 5 has no open-source licence. -->
+    <liquibase.version>4.33.0</liquibase.version>
     <spring.version>7.0.11</spring.version>
     <hibernate.version>7.2.25.Final</hibernate.version>
     <selenium.version>4.52.0</selenium.version>
@@ -69,7 +72,7 @@
       **/soak/*IT.java, **/raft/actor/**/*IT.java, **/demo/*IT.java, **/InterruptedDemoIT.java, **/ClientRaftClusterIT.java,
       **/AuthenticationIT.java, **/DashboardsIT.java, **/DebianPackageIT.java, **/GettingStartedIT.java,
       **/HttpsRaftClusterIT.java, **/MembershipIT.java, **/MysqlBackendRaftClusterIT.java, **/ReplacementIT.java,
-      **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java, **/HarmlessWorkloadsIT.java
+      **/RpmPackageIT.java, **/StoreLimitsIT.java, **/TarballIT.java, **/SpringBootIT.java, **/HarmlessWorkloadsIT.java
     </test.heavy>
     <!-- Whole clusters on a simulated clock. The profile "simulations" runs these tests, and `mvn verify` does not. -->
     <test.simulations>io/quorate/sim/*Test.java,io/quorate/sim/cases/*Test.java,**/RaftSimulationTest.java</test.simulations>
@@ -461,6 +464,37 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The JDBC driver implements their service interfaces. They are not shipped. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-core</artifactId>
+      <version>${flyway.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.liquibase</groupId>
+      <artifactId>liquibase-core</artifactId>
+      <version>${liquibase.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- What applications use with the JDBC driver. -->
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
@@ -696,6 +730,9 @@
                 <exclude>io/quorate/demo/**</exclude>
                 <exclude>io/quorate/jdbc/**</exclude>
                 <exclude>META-INF/services/java.sql.Driver</exclude>
+                <exclude>META-INF/spring.factories</exclude>
+                <exclude>META-INF/services/org.flywaydb.core.extensibility.Plugin</exclude>
+                <exclude>META-INF/services/liquibase.database.Database</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -711,6 +748,9 @@
                 <include>io/quorate/demo/**</include>
                 <include>io/quorate/jdbc/**</include>
                 <include>META-INF/services/java.sql.Driver</include>
+                <include>META-INF/spring.factories</include>
+                <include>META-INF/services/org.flywaydb.core.extensibility.Plugin</include>
+                <include>META-INF/services/liquibase.database.Database</include>
               </includes>
             </configuration>
           </execution>

@@ -1,0 +1,6 @@
+databaseChangeLog:
+  - changeSet:
+      id: notes
+      author: shop
+      changes:
+        - sql: CREATE TABLE note (id INT PRIMARY KEY)
