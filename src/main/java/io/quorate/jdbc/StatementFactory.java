@@ -3,8 +3,10 @@ package io.quorate.jdbc;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a statement of the wrapped driver, on any link, so that its names mean what they meant on the first. */
@@ -34,6 +36,11 @@ final class StatementFactory {
 
     private boolean isAmbiguous;
 
+    /** MariaDB Connector/J may prepare a client-side statement for a batch, and keep that database for later batches. */
+    private final Set<String> batchDatabases = new HashSet<>();
+
+    private boolean hasMovedAfterBatch;
+
     /** Null before the first statement is made. */
     private @Nullable Boolean isServerPrepared;
 
@@ -49,6 +56,15 @@ final class StatementFactory {
         if (!isConfirmed && Boolean.TRUE.equals(isServerPrepared)) {
             isAmbiguous |= context != null && !context.equals(session.context());
             context = session.context();
+        }
+    }
+
+    void beforeBatch() throws SQLException {
+        if (session.isMariaDb() && Boolean.FALSE.equals(isServerPrepared) && creation.returnType() != Statement.class) {
+            batchDatabases.add(session.context().database());
+            if (hasMovedAfterBatch && batchDatabases.size() > 1) {
+                throw SqlErrors.cannotMove("a prepared batch whose database is uncertain");
+            }
         }
     }
 
@@ -83,6 +99,7 @@ final class StatementFactory {
         if (isAmbiguous || (!isConfirmed && !own.equals(now))) {
             throw SqlErrors.cannotMove("a prepared statement whose database is uncertain");
         }
+        hasMovedAfterBatch = !batchDatabases.isEmpty();
         boolean isClientSide = Boolean.FALSE.equals(isServerPrepared) || creation.returnType() == Statement.class;
         boolean mustSwitch = isClientSide ? switchesCatalog() : isInOtherDatabase();
         if (mustSwitch) {

@@ -244,6 +244,9 @@ final class StatementProxy extends JdbcProxy {
             if (needsServer()) {
                 factory.beforeUse();
             }
+            if (isBatch && needsServer()) {
+                factory.beforeBatch();
+            }
             isInOtherDatabase = factory.isInOtherDatabase();
             switchesCatalog = isInOtherDatabase && factory.switchesCatalog();
             database = factory.database();

@@ -84,7 +84,7 @@ final class ProgramGenerator {
                         run.connection.isReadOnly(),
                         run.connection.getTransactionIsolation()));
         sql(Role.BOUNDARY, pick("COMMIT", "COMMIT", "ROLLBACK"));
-        if (steps.stream().anyMatch(step -> step.name().contains(" @x"))) {
+        if (uses(" @x")) {
             sql(VARIABLES);
         }
         return new Program(
@@ -92,8 +92,12 @@ final class ProgramGenerator {
                         + "&rewriteBatchedStatements="
                         + random.nextBoolean() + "&quorateReadReplicas=" + usesReplicas + "&quorateMoveAfterCall="
                         + movesAfterCall,
-                isMovable,
+                isMovable && !(uses("prepared executeBatch") && (uses("USE ") || uses("setCatalog"))),
                 steps);
+    }
+
+    private boolean uses(String text) {
+        return steps.stream().anyMatch(step -> step.name().contains(text));
     }
 
     private void disturb() {
@@ -346,10 +350,10 @@ final class ProgramGenerator {
                         "SELECT COUNT(*) FROM scratch",
                         "DROP TEMPORARY TABLE scratch",
                         "SELECT COUNT(*) FROM a.scratch"),
-                List.of("SELECT GET_LOCK('job', 5)", "SELECT RELEASE_LOCK('job')", "SELECT IS_FREE_LOCK('job')"),
+                List.of("SELECT GET_LOCK($name, 5)", "SELECT RELEASE_LOCK($name)", "SELECT IS_FREE_LOCK($name)"),
                 List.of("LOCK TABLES t READ", insert(), "UNLOCK TABLES"),
                 List.of("PREPARE s FROM 'SET max_sort_length = 97'", "EXECUTE s", "DEALLOCATE PREPARE s"),
-                List.of("XA START 'x'", insert(), "XA END 'x'", "XA COMMIT 'x' ONE PHASE"));
+                List.of("XA START $name", insert(), "XA END $name", "XA COMMIT $name ONE PHASE"));
         uses.stream().filter(sql -> random.nextInt(4) > 0).forEach(this::sql);
     }
 
@@ -399,7 +403,7 @@ final class ProgramGenerator {
     }
 
     private void sql(Role role, String sql) {
-        steps.add(new Step(sql, role, run -> ProgramRun.execute(run.connection, sql)));
+        steps.add(new Step(sql, role, run -> ProgramRun.execute(run.connection, sql.replace("$name", run.name))));
     }
 
     private void call(String name, Program.Call call) {

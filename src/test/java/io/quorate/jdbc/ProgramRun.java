@@ -10,10 +10,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of one running {@link Program}. */
 final class ProgramRun {
+
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
+    /** A server frees the locks and XA transactions of a closed connection a little later, so each run has its own. */
+    final String name = "'run" + RUNS.incrementAndGet() + "'";
 
     final RoutedServer server;
     final Connection connection;
