@@ -203,6 +203,10 @@ final class StatementProxy extends JdbcProxy {
 
     private @Nullable Object execute(Statement self, Invocation call) throws SQLException {
         boolean isBatch = call.name().endsWith("Batch");
+        if (isBatch && batch.isEmpty() && session.isMariaDb()) {
+            // That driver needs no server here, whereas preparing the statement on a new link can fail.
+            return call.returnType() == int[].class ? new int[0] : new long[0];
+        }
         SqlEffect single = call.argumentCount() > 0 ? session.effectOf(call.first(String.class)) : preparedEffect;
         SqlEffect effect = isBatch ? Objects.requireNonNullElse(batchEffect, SqlEffect.NEUTRAL) : single;
         Wait newWait = session.newWait().within(queryTimeout, Wait.Limit.QUERY);
@@ -241,10 +245,8 @@ final class StatementProxy extends JdbcProxy {
         @Override
         public void bind(Link link) throws SQLException {
             var unused = StatementProxy.this.bind(link);
-            if (needsServer()) {
-                factory.beforeUse();
-            }
-            if (isBatch && needsServer()) {
+            factory.beforeUse();
+            if (isBatch) {
                 factory.beforeBatch();
             }
             isInOtherDatabase = factory.isInOtherDatabase();
@@ -252,16 +254,10 @@ final class StatementProxy extends JdbcProxy {
             database = factory.database();
         }
 
-        private boolean needsServer() {
-            return !isBatch || !batch.isEmpty();
-        }
-
         @Override
         public @Nullable Object run(Link link) throws SQLException {
             Object result = send(self, call, link);
-            if (needsServer()) {
-                factory.afterUse();
-            }
+            factory.afterUse();
             return result;
         }
 
