@@ -279,6 +279,9 @@ final class Session {
                 settings.putOrPin("setReadOnly", setting, link);
                 settings.moveToEnd(SessionValues.READ_ONLY, link);
             }
+            if (runner.isReadOnly != isOn) {
+                transaction.afterAccessModeChange();
+            }
             runner.isReadOnly = isOn;
         }
     }

@@ -82,6 +82,11 @@ final class Transaction {
         }
     }
 
+    /** An open transaction keeps the mode that the session had at its start. */
+    void afterAccessModeChange() {
+        hasOptions |= isOpen();
+    }
+
     void beforeNewWork() {
         failedCommit = null;
     }
@@ -126,6 +131,9 @@ final class Transaction {
             hasOptions = passesOptionsOn;
         }
         hasOptions |= kind == Kind.OPTIONS || (kind == Kind.BEGIN && effect.has(SqlEffect.Trait.SETS_READ_ONLY));
+        if (effect.changes().contains(SessionValues.READ_ONLY)) {
+            afterAccessModeChange();
+        }
         hasSavepoint |= !isAutoCommit && effect.has(SqlEffect.Trait.USES_SAVEPOINT);
         hasOnlyOptions = kind == Kind.OPTIONS || (hasOnlyOptions && !usesOptions);
         if (kind == Kind.BEGIN || hasOnlyOptions) {

@@ -330,6 +330,7 @@ final class SimClient {
     String setReadOnly(boolean isOn) {
         return call("read-only " + isOn, Role.PLAIN, () -> {
             connection().setReadOnly(isOn);
+            hasOptions |= hasTransaction && isReadOnly != isOn;
             isReadOnly = isOn;
         });
     }
@@ -435,7 +436,7 @@ final class SimClient {
 
     private String call(String what, Role role, Call call) {
         world.log(name + " calls " + what);
-        if (isAutoCommit && !hasTransaction) {
+        if (isAutoCommit && (!hasTransaction || hasOnlyOptions)) {
             attempted.clear();
         }
         hadOpenWork = hasTransaction || stream != null;
