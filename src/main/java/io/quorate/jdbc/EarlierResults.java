@@ -105,11 +105,9 @@ final class EarlierResults {
         return lastWrite != null;
     }
 
+    /** The last ID and statement stay: code that asks for them on its next borrow must get an error, not a wrong value. */
     void endRequest() {
         lastWrite = null;
-        unreadId = null;
-        lastStatement = null;
         hasWrittenOnTwoLinks = false;
-        mayHaveLostId = false;
     }
 }

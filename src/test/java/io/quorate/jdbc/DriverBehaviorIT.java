@@ -212,6 +212,7 @@ class DriverBehaviorIT {
     void theNextBorrowerIsNotBoundByTheLastOnesState(Connector connector) throws Exception {
         HikariDataSource pool = pool(connector, "");
         try (Connection first = pool.getConnection()) {
+            insert(first, 1);
             execute(first, "CALL twice(1, @r)");
             execute(first, "CREATE TEMPORARY TABLE scratch (n INT)");
         }
@@ -219,6 +220,7 @@ class DriverBehaviorIT {
         server.move();
 
         assertThat(execute(second, "SELECT @r")).isEqualTo("2");
+        assertFails("08006", () -> execute(second, "SELECT LAST_INSERT_ID()"));
     }
 
     @ParameterizedTest
