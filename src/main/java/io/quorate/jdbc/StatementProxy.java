@@ -244,7 +244,11 @@ final class StatementProxy extends JdbcProxy {
 
         @Override
         public void bind(Link link) throws SQLException {
-            var unused = StatementProxy.this.bind(link);
+            try {
+                var unused = StatementProxy.this.bind(link);
+            } catch (SQLException e) {
+                throw isBatch && session.isMariaDb() && e.getErrorCode() > 0 ? asFailedBatch(e) : e;
+            }
             factory.beforeUse();
             if (isBatch) {
                 factory.beforeBatch();
@@ -286,6 +290,16 @@ final class StatementProxy extends JdbcProxy {
         public boolean hasOwnVariables() {
             return switchesCatalog || (isInOtherDatabase && database.isEmpty()) || (hasLimit && session.isMariaDb());
         }
+    }
+
+    /** Without the move, the server would have refused the batch itself, not its preparation. */
+    private SQLException asFailedBatch(SQLException refusal) {
+        int[] counts = batch.stream()
+                .filter(call -> call.name().equals("addBatch"))
+                .mapToInt(call -> Statement.EXECUTE_FAILED)
+                .toArray();
+        return new BatchUpdateException(
+                refusal.getMessage(), refusal.getSQLState(), refusal.getErrorCode(), counts, refusal);
     }
 
     private void discardWrappedBatch() {
