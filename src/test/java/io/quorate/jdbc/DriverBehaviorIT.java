@@ -277,8 +277,7 @@ class DriverBehaviorIT {
         Statement statement = connection.createStatement();
         statement.setQueryTimeout(1);
         server.primary().stall();
-        Future<?> call =
-                CompletableFuture.runAsync(() -> assertFails("08007", () -> statement.executeQuery("SELECT n FROM t")));
+        Future<?> call = onOwnThread(() -> assertFails("08007", () -> statement.executeQuery("SELECT n FROM t")));
         CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(server::move);
 
         // Connector/J gives that connection up after 30 seconds.
@@ -297,7 +296,7 @@ class DriverBehaviorIT {
         statement.setQueryTimeout(1);
         assertThatThrownBy(statement::execute).isInstanceOf(SQLTimeoutException.class);
         statement.setQueryTimeout(0);
-        Future<?> call = CompletableFuture.runAsync(() -> assertFails("70100", statement::execute));
+        Future<?> call = onOwnThread(() -> assertFails("70100", statement::execute));
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             statement.cancel();
             return call.isDone();
@@ -340,6 +339,11 @@ class DriverBehaviorIT {
         server.move();
 
         assertThat(execute(connection, "SELECT @@max_sort_length")).isEqualTo("1024");
+    }
+
+    /** The common pool may have only one thread, which a blocked call must not occupy. */
+    private static Future<?> onOwnThread(Runnable call) {
+        return CompletableFuture.runAsync(call, task -> new Thread(task, "jdbc-test-call").start());
     }
 
     private static void insert(Connection connection, int n) throws SQLException {
