@@ -37,9 +37,9 @@ final class ConnectionProxy extends JdbcProxy {
         return switch (call.name()) {
             case "createStatement", "prepareStatement", "prepareCall" ->
                 StatementProxy.create(session, (Connection) self, call);
-            case "getAutoCommit" -> session.isAutoCommit();
-            case "isReadOnly" -> session.isReadOnly();
-            case "getNetworkTimeout" -> session.networkTimeoutMillis();
+            case "getAutoCommit" -> session.properties.isAutoCommit();
+            case "isReadOnly" -> session.properties.isReadOnly();
+            case "getNetworkTimeout" -> session.properties.networkTimeoutMillis();
             case "isClosed" -> session.isClosed();
             case "isValid" -> isValid(call.first(Integer.class));
             case "getMetaData" -> new MetaData((Connection) self).as(DatabaseMetaData.class);
@@ -68,17 +68,18 @@ final class ConnectionProxy extends JdbcProxy {
             }
             case "close" -> session.close();
             case "abort" -> session.abort();
-            case "setAutoCommit" -> session.setAutoCommit(call.first(Boolean.class));
-            case "setReadOnly" -> session.setReadOnly(call.first(Boolean.class));
+            case "setAutoCommit" -> session.properties.setAutoCommit(call.first(Boolean.class));
+            case "setReadOnly" -> session.properties.setReadOnly(call.first(Boolean.class));
             case "setClientInfo" -> setClientInfo(call);
-            case "setNetworkTimeout" -> session.setNetworkTimeout((Integer) Objects.requireNonNull(call.argument(1)));
-            case "setCatalog", "setSchema" -> session.setDatabase(call);
+            case "setNetworkTimeout" ->
+                session.properties.setNetworkTimeout((Integer) Objects.requireNonNull(call.argument(1)));
+            case "setCatalog", "setSchema" -> session.properties.setDatabase(call);
             // These are not passed on, because the wrapped driver might restore settings without the session knowing.
-            case "beginRequest" -> session.beginRequest();
-            case "endRequest" -> session.endRequest();
-            case "clearWarnings" -> session.clearWarnings();
+            case "beginRequest" -> session.requests.beginRequest();
+            case "endRequest" -> session.requests.endRequest();
+            case "clearWarnings" -> session.requests.clearWarnings();
             default ->
-                session.set(
+                session.properties.set(
                         call.name(),
                         link -> call.on(link.connection()),
                         /* isValid= */ call.name().equals("setTransactionIsolation")
@@ -109,7 +110,7 @@ final class ConnectionProxy extends JdbcProxy {
     private void setClientInfo(Invocation call) throws SQLClientInfoException {
         try {
             Object key = List.of(call.name(), call.argumentCount() == 2 ? call.first(String.class) : "");
-            session.set(key, link -> call.on(link.connection()), /* isValid= */ true);
+            session.properties.set(key, link -> call.on(link.connection()), /* isValid= */ true);
         } catch (SQLException e) {
             throw new SQLClientInfoException(e.getMessage(), e.getSQLState(), Map.of(), e);
         }

@@ -2,13 +2,9 @@ package io.quorate.jdbc;
 
 import io.quorate.jdbc.SqlEffect.Kind;
 import io.quorate.jdbc.SqlEffect.Trait;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -16,10 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of the application, with its settings and the requests of a pool's borrowers. Thread-safe. */
+/** One connection of the application, whichever server it uses at the moment. Thread-safe. */
 final class Session {
 
-    private interface Unlock extends AutoCloseable {
+    interface Unlock extends AutoCloseable {
         @Override
         void close();
     }
@@ -30,7 +26,6 @@ final class Session {
 
     private final DriverUrl url;
     private final Router router;
-    private final SessionSettings settings = new SessionSettings();
     private final Map<String, SqlEffect> preparedEffects = new ConcurrentHashMap<>();
     private final SessionState state;
     private final Transaction transaction;
@@ -42,21 +37,19 @@ final class Session {
 
     private final Unlock unlock = lock::unlock;
 
-    /** The URL's database and the first other one. A pool resets a connection to one of them. */
-    private final List<String> defaultCatalogs = new ArrayList<>();
-
-    private volatile boolean isAutoCommitInJdbc;
-    private volatile Duration networkTimeout = Duration.ZERO;
-    private boolean usesSchemas;
-    private boolean isPooled;
+    final SessionProperties properties;
+    final PoolRequests requests;
 
     private Session(DriverUrl url, Router router, Link.Connector connector, Runnable onClose) {
         this.url = url;
         this.router = router;
+        SessionSettings settings = new SessionSettings();
         this.state = new SessionState(settings, url.isMariaDb());
         this.transaction = new Transaction(router);
         this.links = new SessionLinks(url, router, connector, settings, state, transaction, onClose);
         this.runner = new StatementRunner(url, router, links, settings, state, transaction);
+        this.properties = new SessionProperties(this, url, router, settings, state, transaction, links, runner);
+        this.requests = new PoolRequests(this, state, transaction, links);
         router.register(transaction);
     }
 
@@ -69,7 +62,7 @@ final class Session {
         Session session = new Session(url, router, connector, onClose);
         try {
             var unused = session.query(
-                    asExecution(session::readDefaults),
+                    asExecution(session.properties::readDefaults),
                     /* needsData= */ false,
                     session.newWait().within(loginTimeout, Wait.Limit.LOGIN));
             return session;
@@ -77,21 +70,6 @@ final class Session {
             session.close();
             throw e;
         }
-    }
-
-    private void readDefaults(Link link) throws SQLException {
-        Connection connection = link.connection();
-        int flags = link.flags();
-        runner.hasBackslashEscapes = (flags & ServerStatus.NO_BACKSLASH_ESCAPES) == 0;
-        isAutoCommitInJdbc = connection.getAutoCommit();
-        transaction.isAutoCommit =
-                flags == ServerStatus.UNKNOWN ? isAutoCommitInJdbc : (flags & ServerStatus.AUTOCOMMIT) != 0;
-        networkTimeout = Duration.ofMillis(connection.getNetworkTimeout());
-        // Both wrapped drivers can be set to call a database a schema. MariaDB's then calls the catalog "def".
-        usesSchemas = connection.getSchema() != null || (url.isMariaDb() && "def".equals(connection.getCatalog()));
-        String catalog = Objects.requireNonNullElse(usesSchemas ? connection.getSchema() : connection.getCatalog(), "");
-        defaultCatalogs.add(catalog);
-        var unused = state.setCatalog(catalog);
     }
 
     boolean isMariaDb() {
@@ -123,31 +101,8 @@ final class Session {
         }
     }
 
-    /** Frameworks ask this when they begin a transaction. */
-    boolean isAutoCommit() throws SQLException {
-        links.requireOpen();
-        if (!transaction.isAutoCommit) {
-            transaction.thread = router.currentThread();
-        }
-        return url.isMariaDb() ? transaction.isAutoCommit : isAutoCommitInJdbc;
-    }
-
-    boolean isReadOnly() throws SQLException {
-        try (Unlock unused = lock()) {
-            links.requireOpen();
-            return (settings.contains(SessionValues.READ_ONLY) && !url.isMariaDb())
-                    ? Boolean.TRUE.equals(query(link -> link.connection().isReadOnly()))
-                    : runner.isReadOnly;
-        }
-    }
-
-    int networkTimeoutMillis() throws SQLException {
-        links.requireOpen();
-        return (int) networkTimeout.toMillis();
-    }
-
     Wait newWait() {
-        return new Wait(router, url).within(networkTimeout, Wait.Limit.NETWORK);
+        return new Wait(router, url).within(properties.networkTimeout(), Wait.Limit.NETWORK);
     }
 
     /** Runs a call that changes nothing, on the server that the next statement would use. */
@@ -182,17 +137,12 @@ final class Session {
         }
     }
 
-    private boolean mayHaveTransaction() {
+    boolean mayHaveTransaction() {
         return transaction.isOpen() || links.mayHideTransaction(runner.role());
     }
 
-    /** Connector/J refuses to commit or roll back in this mode, whatever the server's state. */
-    private boolean refusesToEndTransactions() {
-        return isAutoCommitInJdbc && !url.isMariaDb();
-    }
-
     /** MariaDB Connector/J sends nothing without a transaction, so {@code SET TRANSACTION} stays in force. */
-    private boolean keepsOptions() {
+    boolean keepsOptions() {
         return url.isMariaDb() && transaction.awaitsFirstStatement();
     }
 
@@ -203,7 +153,7 @@ final class Session {
             if (keepsOptions()) {
                 return;
             }
-            if (refusesToEndTransactions()) {
+            if (properties.refusesToEndTransactions()) {
                 queryAnyServer(asExecution(link -> link.connection().commit()));
             } else if (mayHaveTransaction()) {
                 execute(COMMIT, asExecution(link -> link.connection().commit()));
@@ -222,7 +172,7 @@ final class Session {
             if (keepsOptions()) {
                 return;
             }
-            if (refusesToEndTransactions()) {
+            if (properties.refusesToEndTransactions()) {
                 queryAnyServer(asExecution(link -> link.connection().rollback()));
             } else {
                 applyIfConnected(link -> {
@@ -232,127 +182,6 @@ final class Session {
                 });
             }
             transaction.end();
-        }
-    }
-
-    void setAutoCommit(boolean isOn) throws SQLException {
-        SessionSettings.Setting setting = link -> link.connection().setAutoCommit(isOn);
-        try (Unlock unused = lock()) {
-            if (mayHaveTransaction()) {
-                Link link = execute(
-                        SqlEffect.of(isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF, Trait.MAY_SEND_NOTHING),
-                        asExecution(setting));
-                settings.putOrPin("setAutoCommit", setting, Objects.requireNonNull(link));
-            } else {
-                setValid("setAutoCommit", setting);
-                transaction.setAutoCommit(isOn);
-            }
-            isAutoCommitInJdbc = isOn;
-        }
-    }
-
-    /** A reader stays read-only, also if its transaction is still open. */
-    void setReadOnly(boolean isOn) throws SQLException {
-        try (Unlock unused = lock()) {
-            links.requireOpen();
-            if (url.isMariaDb() && isOn == runner.isReadOnly) {
-                return;
-            }
-            if (url.readsFromReplicas()) {
-                state.save();
-            }
-            SessionSettings.Setting setting =
-                    link -> link.connection().setReadOnly(isOn || link.role == Link.Role.READER);
-            if (!settings.contains(SessionValues.READ_ONLY)) {
-                setValid("setReadOnly", setting);
-            } else if (url.readsFromReplicas()) {
-                String value = String.valueOf(isOn);
-                setValid("setReadOnly", setting);
-                setValid(
-                        SessionValues.READ_ONLY,
-                        SessionValues.assignment(SessionValues.READ_ONLY, new SessionValues.Value(value, value)));
-            } else {
-                // Whether the call overrides what SQL has set depends on the versions of the wrapped driver and the
-                // server.
-                Link link = Objects.requireNonNull(
-                        execute(SqlEffect.ofSetting(SessionValues.READ_ONLY), asExecution(setting)));
-                settings.putOrPin("setReadOnly", setting, link);
-                settings.moveToEnd(SessionValues.READ_ONLY, link);
-            }
-            if (runner.isReadOnly != isOn) {
-                transaction.afterAccessModeChange();
-            }
-            runner.isReadOnly = isOn;
-        }
-    }
-
-    /** Connector/J uses the executor. HikariCP's runs tasks out of order, unless the URL begins with {@code jdbc:mysql}. */
-    void setNetworkTimeout(int millis) throws SQLException {
-        set(
-                "setNetworkTimeout",
-                link -> link.connection().setNetworkTimeout(Runnable::run, millis),
-                /* isValid= */ millis >= 0);
-        networkTimeout = Duration.ofMillis(millis);
-    }
-
-    /** @param call {@code setCatalog} or {@code setSchema}. The wrapped driver ignores one of them. */
-    void setDatabase(Invocation call) throws SQLException {
-        SessionSettings.Setting setting = link -> call.on(link.connection());
-        try (Unlock unused = lock()) {
-            if (call.name().equals("setSchema") != usesSchemas) {
-                links.requireOpen();
-            } else if (!(call.argument(0) instanceof String name)) {
-                queryAnyServer(asExecution(setting));
-            } else {
-                boolean isDefault = defaultCatalogs.contains(name);
-                Optional<Link> link = isDefault && !name.isEmpty() ? applyOrDefer(setting) : applyToAnyServer(setting);
-                remember(SessionValues.DATABASE, state.setCatalog(name), link);
-                if (!isDefault && defaultCatalogs.size() < 2) {
-                    defaultCatalogs.add(name);
-                }
-            }
-        }
-    }
-
-    /** A replica may not have a new database yet, so only the primary's refusal counts for a session that writes. */
-    private Optional<Link> applyToAnyServer(SessionSettings.Setting setting) throws SQLException {
-        try {
-            return Optional.ofNullable(queryAnyServer(asExecution(setting)));
-        } catch (SQLException e) {
-            if (!runner.hasChoice() || e.getErrorCode() <= 0) {
-                throw e;
-            }
-            return Optional.ofNullable(query(asExecution(setting)));
-        }
-    }
-
-    private void setValid(Object key, SessionSettings.Setting setting) throws SQLException {
-        set(key, setting, /* isValid= */ true);
-    }
-
-    /** @param isValid whether no server has to check the value. A pool's reset of a connection must not wait for one. */
-    void set(Object key, SessionSettings.Setting setting, boolean isValid) throws SQLException {
-        try (Unlock unused = lock()) {
-            remember(key, setting, isValid ? applyOrDefer(setting) : applyToAnyServer(setting));
-        }
-    }
-
-    private Optional<Link> applyOrDefer(SessionSettings.Setting setting) throws SQLException {
-        links.requireOpen();
-        Optional<Link> link = runner.hasChoice() ? Optional.empty() : applyIfConnected(setting);
-        if (link.isEmpty()) {
-            // A value that is read later would overwrite the setting.
-            state.save();
-        }
-        return link;
-    }
-
-    private void remember(Object key, SessionSettings.Setting setting, Optional<Link> appliedTo) throws SQLException {
-        if (appliedTo.isPresent()) {
-            settings.putOrPin(key, setting, appliedTo.get());
-        } else if (!settings.put(key, setting)) {
-            abort();
-            throw SqlErrors.cannotMove("more settings than the driver can remember");
         }
     }
 
@@ -377,7 +206,7 @@ final class Session {
         }
     }
 
-    private static Execution<Link> asExecution(SessionSettings.Setting call) {
+    static Execution<Link> asExecution(SessionSettings.Setting call) {
         return link -> {
             call.applyTo(link);
             return link;
@@ -406,46 +235,6 @@ final class Session {
             return !links.hasLostState() && query(asExecution(ping), /* needsData= */ false, wait) != null;
         } catch (SQLException e) {
             return false;
-        }
-    }
-
-    /** HikariCP calls this last when a connection is returned. */
-    void clearWarnings() throws SQLException {
-        try (Unlock unused = lock()) {
-            applyIfConnected(link -> link.connection().clearWarnings());
-            boolean hasState = state.hasRequestState()
-                    || transaction.isLost()
-                    || transaction.thread != null
-                    || links.isNeeded(Link.Role.WRITER)
-                    || links.isNeeded(Link.Role.READER);
-            if (isPooled && !hasState) {
-                // Looking at the caller would take a tenth of a short query's time.
-                state.forgetReads();
-            } else if (PoolCalls.isReturningConnection()) {
-                endRequest();
-            }
-        }
-    }
-
-    void beginRequest() {
-        try (Unlock unused = lock()) {
-            if (!isPooled) {
-                links.forEach(link -> link.pins.keepForAllBorrowers());
-                state.save();
-            }
-            isPooled = true;
-        }
-    }
-
-    /** Gives up what only the last borrower could need. */
-    void endRequest() {
-        try (Unlock unused = lock()) {
-            isPooled = true;
-            state.endRequest();
-            links.forEach(link -> link.pins.endRequest());
-            if (transaction.isLost() || !transaction.isOpen() || keepsOptions()) {
-                transaction.end();
-            }
         }
     }
 
@@ -484,7 +273,7 @@ final class Session {
     }
 
     @SuppressWarnings("LockNotBeforeTry") // The caller has the try.
-    private Unlock lock() {
+    Unlock lock() {
         lock.lock();
         return unlock;
     }

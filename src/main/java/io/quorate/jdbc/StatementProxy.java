@@ -7,10 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,15 +35,7 @@ final class StatementProxy extends JdbcProxy {
     private final StatementFactory factory;
     private final String preparedSql;
     private final SqlEffect preparedEffect;
-    private final Map<Object, Invocation> options = new LinkedHashMap<>();
-    private final Map<Object, Invocation> parameters = new LinkedHashMap<>();
-    private final List<Invocation> batch = new ArrayList<>();
-
-    /** Stream parameters are passed on at the last moment, because they can be read only once. */
-    private final Map<Object, Invocation> unreadStreams = new LinkedHashMap<>();
-
-    /** Whether the batch has a stream parameter, and is therefore passed on at the last moment too. */
-    private boolean isBatchHeldBack;
+    private final RecordedCalls calls = new RecordedCalls();
 
     /** Whether the wrapped statement lacks a recorded call, because its link was lost. */
     private boolean hasMissedCall;
@@ -131,15 +120,11 @@ final class StatementProxy extends JdbcProxy {
         pass(call);
         switch (name) {
             case "clearWarnings" -> {}
-            case "clearParameters" -> {
-                parameters.clear();
-                unreadStreams.clear();
-            }
+            case "clearParameters" -> calls.clearParameters();
             case "clearBatch" -> clearBatch();
-            case "registerOutParameter" -> options.put(call.first(Object.class), call);
+            case "registerOutParameter" -> calls.setOption(call.first(Object.class), call);
             default -> {
-                options.remove(name);
-                options.put(name, call);
+                calls.setOption(name, call);
                 if (LIMIT_METHODS.contains(name)) {
                     noteLimit(call);
                 }
@@ -156,54 +141,30 @@ final class StatementProxy extends JdbcProxy {
     }
 
     private void setParameter(Invocation call) throws SQLException {
-        Object index = call.first(Object.class);
-        if (call.hasStream()) {
-            parameters.remove(index);
-            unreadStreams.put(index, call);
-        } else {
+        if (!call.hasStream()) {
             pass(call);
-            unreadStreams.remove(index);
-            parameters.put(index, call);
         }
+        calls.setParameter(call);
     }
 
     private void addBatch(Invocation call) throws SQLException {
-        isBatchHeldBack |= !unreadStreams.isEmpty();
-        if (!isBatchHeldBack) {
+        if (!calls.holdsBatchBack()) {
             pass(call);
         }
         boolean isPrepared = call.argumentCount() == 0;
         SqlEffect effect = isPrepared ? preparedEffect : session.effectOf(call.first(String.class));
         batchEffect = Objects.requireNonNullElse(batchEffect, effect).then(effect);
-        if (isPrepared) {
-            batch.addAll(parameters.values());
-            batch.addAll(unreadStreams.values());
-        }
-        batch.add(call);
+        calls.addBatch(call);
     }
 
     private void clearBatch() {
-        batch.clear();
+        calls.clearBatch();
         batchEffect = null;
-        isBatchHeldBack = false;
-    }
-
-    private void passStreams(Statement statement, boolean isBatch) throws SQLException {
-        if (unreadStreams.isEmpty() && !isBatchHeldBack) {
-            return;
-        }
-        parameters.putAll(unreadStreams);
-        unreadStreams.clear();
-        if (isBatch && isBatchHeldBack) {
-            statement.clearBatch();
-            replay(batch, statement);
-        }
-        replay(parameters.values(), statement);
     }
 
     private @Nullable Object execute(Statement self, Invocation call) throws SQLException {
         boolean isBatch = call.name().endsWith("Batch");
-        if (isBatch && batch.isEmpty() && session.isMariaDb()) {
+        if (isBatch && batchEffect == null && session.isMariaDb()) {
             // That driver needs no server here, whereas preparing the statement on a new link can fail.
             return call.returnType() == int[].class ? new int[0] : new long[0];
         }
@@ -267,7 +228,7 @@ final class StatementProxy extends JdbcProxy {
 
         @Override
         public boolean isRepeatable() {
-            return !isBatch && parameters.values().stream().noneMatch(Invocation::hasStream);
+            return !isBatch && !calls.hasPassedStream();
         }
 
         @Override
@@ -277,8 +238,7 @@ final class StatementProxy extends JdbcProxy {
 
         @Override
         public Optional<String> textParameter(int index) {
-            Invocation setter = parameters.get(index);
-            return setter != null && setter.argument(1) instanceof String text ? Optional.of(text) : Optional.empty();
+            return calls.textParameter(index);
         }
 
         @Override
@@ -294,10 +254,8 @@ final class StatementProxy extends JdbcProxy {
 
     /** Without the move, the server would have refused the batch itself, not its preparation. */
     private SQLException asFailedBatch(SQLException refusal) {
-        int[] counts = batch.stream()
-                .filter(call -> call.name().equals("addBatch"))
-                .mapToInt(call -> Statement.EXECUTE_FAILED)
-                .toArray();
+        int[] counts = new int[calls.batchSize()];
+        Arrays.fill(counts, Statement.EXECUTE_FAILED);
         return new BatchUpdateException(
                 refusal.getMessage(), refusal.getSQLState(), refusal.getErrorCode(), counts, refusal);
     }
@@ -315,7 +273,7 @@ final class StatementProxy extends JdbcProxy {
     private @Nullable Object send(Statement self, Invocation call, Link link) throws SQLException {
         Statement statement = bound().statement();
         endStreaming.run();
-        passStreams(statement, call.name().endsWith("Batch"));
+        calls.passStreams(statement, call.name().endsWith("Batch"));
         boolean mayStream = statement.getFetchSize() != 0;
         Object result = call.on(statement);
         if (mayStream && (result instanceof ResultSet || Boolean.TRUE.equals(result))) {
@@ -336,7 +294,7 @@ final class StatementProxy extends JdbcProxy {
 
     /** After {@code closeOnCompletion}, the wrapped statement closes itself. It must not return on another link. */
     private void closeIfComplete() {
-        if (options.containsKey("closeOnCompletion")
+        if (calls.hasOption("closeOnCompletion")
                 && (hasClosedItself() || bound().link().isAborted())) {
             close();
         }
@@ -446,7 +404,7 @@ final class StatementProxy extends JdbcProxy {
         if (old != null && old.link() == link) {
             return old.statement();
         }
-        Statement statement = factory.create(link, this::replayOn);
+        Statement statement = factory.create(link, calls::replayOn);
         link.addOwner();
         Binding next = new Binding(link, statement);
         if (old != null) {
@@ -455,27 +413,6 @@ final class StatementProxy extends JdbcProxy {
         binding = next;
         hasMissedCall = false;
         return statement;
-    }
-
-    private void replayOn(Statement statement) throws SQLException {
-        if (options.isEmpty() && batch.isEmpty() && parameters.isEmpty()) {
-            return;
-        }
-        if ((!isBatchHeldBack && batch.stream().anyMatch(Invocation::hasStream))
-                || parameters.values().stream().anyMatch(Invocation::hasStream)) {
-            throw SqlErrors.cannotMove("a stream parameter that has been passed on");
-        }
-        replay(options.values(), statement);
-        if (!isBatchHeldBack) {
-            replay(batch, statement);
-        }
-        replay(parameters.values(), statement);
-    }
-
-    private static void replay(Iterable<Invocation> calls, Statement statement) throws SQLException {
-        for (Invocation call : calls) {
-            var unused = call.on(statement);
-        }
     }
 
     private void close() {
