@@ -7,12 +7,9 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import io.quorate.control.act.operations.executor.ForcedReadOnly;
-import io.quorate.control.act.operations.executor.PlanExecutor;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -343,69 +340,6 @@ class LayersTest {
                 .filteredOn(access -> access.getTargetOwner().getName().startsWith("akka.")
                         || forbiddenCalls.contains(access.getTargetOwner().getSimpleName() + "." + access.getName()))
                 .isEmpty();
-    }
-
-    /**
-     * A statement that changes a server needs a claim, which {@code PlanExecutor} checks before each step. A method of a
-     * gateway counts as a change unless it is listed here, so neither a new method nor a new caller can slip through.
-     */
-    @Test
-    void onlyTheHoldersOfClaimsChangeServers() {
-        Set<String> gateways = Set.of(
-                "ServerGateway",
-                "BinaryLogs",
-                "TransactionHistory",
-                "ChannelSettings",
-                "Clients",
-                "Cloning",
-                "ServerLifecycle");
-        Pattern reads = Pattern.compile("(read|list|await|find|is|has|may)([A-Z].*)?|key|ping|probe|close|onDisconnect"
-                + "|replyWaitTime|netTimeout|ioErrorAge|requireRestartable|binaryLogs|history|channelSettings|clients"
-                + "|cloning|lifecycle|events|replay|previousGtids|dumpThreadHosts|grants|failingTransaction|positionAt"
-                + "|tablesNotCloned|userDatabases|status|percentCopied|startTime");
-        Set<String> senders = new TreeSet<>();
-        for (JavaClass origin : classes) {
-            boolean changesServers = origin.getAccessesFromSelf().stream().anyMatch(access -> {
-                JavaClass target = access.getTargetOwner();
-                return target.getPackageName().equals("io.quorate.adapters.mysql")
-                        ? gateways.contains(target.getSimpleName())
-                                && !reads.matcher(access.getName()).matches()
-                                && !(access instanceof JavaFieldAccess)
-                        : target.isEquivalentTo(PlanExecutor.class) || target.isEquivalentTo(ForcedReadOnly.class);
-            });
-            if (changesServers
-                    && !origin.getName()
-                            .matches(
-                                    "io\\.quorate\\.(adapters\\.mysql|control\\.act\\.operations\\.executor|app\\.warmup)\\..*")) {
-                senders.add(origin.getName().replaceAll(".*\\.|\\$.*", ""));
-            }
-        }
-        assertThat(senders)
-                .containsExactlyInAnyOrder(
-                        // Under a recovery's claim
-                        "RecoveryContext",
-                        "ConnectionRecheck",
-                        "PrimarySwitch",
-                        // Under a lock
-                        "OperationRun",
-                        "CopyPreparation",
-                        "IsolationAction",
-                        // Under a job's claim
-                        "Servers",
-                        // These ask Claims before they change a server
-                        "DurabilityAction",
-                        "RepointAttempts",
-                        "RepairActions",
-                        "ReplicaReconnect",
-                        "TrialConnection",
-                        // Part of quorate prepare, which runs outside any node and so can hold no claim
-                        "GtidSwitch",
-                        // Fences wait for no claim
-                        "FenceAttempt",
-                        "FenceAction",
-                        "IsolationGuard",
-                        // Writes only a marker to the binary log
-                        "PseudoGtidInjector");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
@@ -27,8 +27,8 @@ class FenceSemiSyncIT {
         try (SandboxServer primary = TestServers.sandbox(MARIADB)
                         .start(ServerSpec.of(MARIADB).with(LosslessSemiSync.options(MARIADB)));
                 ConcurrentWriters writers = new ConcurrentWriters(primary);
-                ServerGateway first = MySqlFixture.operationsGateway(primary.key());
-                ServerGateway second = MySqlFixture.operationsGateway(primary.key())) {
+                ServerWriter first = MySqlFixture.operationsGateway(primary.key());
+                ServerWriter second = MySqlFixture.operationsGateway(primary.key())) {
             for (int i = 0; i < 7; i++) {
                 writers.connectTo(primary);
             }

@@ -8,7 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettingsFixtures;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.control.act.operations.run.PseudoGtidInjector;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -147,8 +148,8 @@ class ObserveOnlyIT {
 
         MySqlSettings settings = MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate"))
                 .with(new MySqlSettings.Options(Duration.ZERO, -1, true, true));
-        try (ServerGateway gateway =
-                singleAccountGateways(settings, InstantSource.system()).forOperations(replica.key())) {
+        try (ServerWriter gateway =
+                singleAccountGateways(settings, InstantSource.system()).forChanges(replica.key(), TestClaims.CLAIM)) {
             assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");
             assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                     .hasMessageContaining("ObserveOnly");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -85,7 +85,7 @@ class UnstoredAccountIT {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, Map.of())) {
             SandboxServer replica1 = fixture.server("replica1");
             for (SandboxServer replica : fixture.servers().replicas()) {
-                try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
+                try (ServerWriter gateway = MySqlFixture.operationsGateway(replica.key())) {
                     assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                             .hasMessageContaining("ReplicationCredentialsQuery");
                 }

@@ -94,6 +94,7 @@ class CompoundFaultTest {
     @Test
     void whileAFailoverRunsNoOtherRecoveryMakesItsCandidateWritable() {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -304,6 +305,7 @@ class CompoundFaultTest {
     @Test
     void aResumedFailoverReportsTheFirstCandidateAsLostIfItsReplicationWasReset() {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");

@@ -8,6 +8,7 @@ public enum Coverage {
 
     /** An operator ran the command that a critical finding recommends. */
     FOLLOWED_ADVICE,
+    MANUAL_CHANGE,
 
     // What Quorate did
     FAILOVER,

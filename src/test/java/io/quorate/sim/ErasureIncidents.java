@@ -284,7 +284,7 @@ final class ErasureIncidents {
 
     private void makeWritable(SimServer server) {
         if (server.isUp()) {
-            tampering.change(server + " is made writable", () -> server.setReadOnly(false));
+            tampering.change(server + " is made writable", () -> faults.makeWritableByHand(server));
         }
     }
 

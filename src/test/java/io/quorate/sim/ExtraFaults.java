@@ -127,11 +127,20 @@ final class ExtraFaults {
     }
 
     void failNextStatement(Predicate<Statement> condition) {
-        StatementOutcome outcome =
-                dice.pick(List.of(StatementOutcome.LOSE_REPLY, StatementOutcome.LOSE_REQUEST, StatementOutcome.FAIL));
+        StatementOutcome outcome = dice.pick(List.of(
+                StatementOutcome.LOSE_REPLY,
+                StatementOutcome.LOSE_REQUEST,
+                StatementOutcome.FAIL,
+                StatementOutcome.DELAY,
+                StatementOutcome.DELAY));
         Predicate<Statement> isHit =
                 statement -> !isFinished && cluster.checked().contains(statement.server()) && condition.test(statement);
-        faults.beforeStatement(isHit, () -> sim.recordCoverage(outcome));
+        faults.beforeStatement(isHit, () -> {
+            sim.recordCoverage(outcome);
+            if (outcome == StatementOutcome.DELAY && dice.oneIn(2)) {
+                after(dice.millis(1, 500), this::failNode);
+            }
+        });
         faults.onStatement(isHit, outcome);
     }
 

@@ -233,6 +233,7 @@ class FailedRoleChangeTest {
     @EnumSource(Setup.class)
     void aPrimaryThatCameBackTooLateIsRestoredIfTheCandidateFails(Setup setup) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             start(sim, setup);
             sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {
                 sim.faults().endOutage("db1");
@@ -252,6 +253,7 @@ class FailedRoleChangeTest {
     @EnumSource(Setup.class)
     void aPrimaryIsRestoredAlthoughTheFailoverHasDisabledItsSemiSync(Setup setup) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             start(sim, setup);
             sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
                 sim.faults().endOutage("db1");
@@ -400,6 +402,7 @@ class FailedRoleChangeTest {
     @ValueSource(strings = {"attach", "never"})
     void aResetCandidateRejoinsBelowAnotherSuccessorIfThePolicySaysSo(String onReturn) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.addCluster("db1", "db2", "db3");
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);
             sim.start();

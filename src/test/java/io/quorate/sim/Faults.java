@@ -104,7 +104,7 @@ public final class Faults {
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
-    private final Set<SimServer> lateStoppedReplicas = new HashSet<>();
+    private final Set<SimServer> writableByHand = new HashSet<>();
     private final List<ReplicaFault> replicaFaults = new ArrayList<>();
     private final Map<SimServer, Long> isolationFenceNanos = new HashMap<>();
     private final Set<SimServer> errantServers = new HashSet<>();
@@ -511,21 +511,20 @@ public final class Faults {
     }
 
     /**
-     * Records that a deposed leader's late statement, or an operator's failed command, has stopped the replica. The
+     * Records that an operator's failed command has stopped the replica. The
      * invariant checks treat the replica as if an administrator had stopped it.
      */
     void recordLeftStopped(SimServer server) {
         stoppedReplicas.add(server);
     }
 
-    void recordLateStop(SimServer server) {
-        recordLeftStopped(server);
-        lateStoppedReplicas.add(server);
+    void makeWritableByHand(SimServer server) {
+        writableByHand.add(server);
+        server.setReadOnly(false);
     }
 
-    /** Whether a paused leader has sent {@code STOP REPLICA} to the server after another node became the leader. */
-    boolean wasStoppedLate(SimServer server) {
-        return lateStoppedReplicas.contains(server);
+    boolean wasMadeWritableByHand(SimServer server) {
+        return writableByHand.contains(server);
     }
 
     void recordIsolationFence(SimServer server) {

@@ -416,7 +416,6 @@ final class FinalStateChecks {
         for (Write write : acknowledgedWrites) {
             if (!primary.hasRowOf(write)
                     && !isLossReported(write)
-                    && !hasLostReplicatedWriteInRestart(primary, write)
                     && !write.receivers().stream()
                             .allMatch(host -> faults.wasImpaired(simulation.server(host), write.loggedAtNanos()))) {
                 throw new InvariantViolation(
@@ -425,19 +424,6 @@ final class FinalStateChecks {
                                 + " acknowledged");
             }
         }
-    }
-
-    /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
-    private boolean hasLostReplicatedWriteInRestart(SimServer primary, Write write) {
-        long promotedAt = cluster.recoveries().stream()
-                .filter(recovery -> recovery.kind().replacesPrimary()
-                        && recovery.successor().equals(Optional.of(primary.key())))
-                .mapToLong(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()))
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return write.server() != primary
-                && simulation.faults().outages(primary).stream()
-                        .anyMatch(period -> period.hasLostData && period.startNanos > promotedAt);
     }
 
     /**

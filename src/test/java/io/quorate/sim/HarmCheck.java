@@ -47,8 +47,7 @@ final class HarmCheck {
         while (!cluster.canCommit()
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
-                && !isLateStopReported()
-                && !isUndoUnsafe()
+                && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
                 && !checked.isTamperedWith()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
@@ -106,10 +105,10 @@ final class HarmCheck {
     }
 
     /**
-     * A primary stays read-only after a failed failover or takeover while a candidate may take writes or has taken some,
-     * and if the primary has restarted. An undo that had to wait for a server also waits for an operator's restraints.
+     * A primary must stay read-only after a failed failover or takeover while it or the candidate cannot be reached.
+     * An undo that had to wait for a server also waits for an operator's restraints.
      */
-    private boolean isUndoUnsafe() {
+    private boolean isUndoWaitingForServer() {
         SimServer primary = cluster.primary();
         return primary.isReadOnly()
                 && checked.recoveries().stream()
@@ -117,25 +116,21 @@ final class HarmCheck {
                                 && recovery.failure().key().equals(primary.key()))
                         .filter(recovery ->
                                 !recovery.isRunning() && recovery.successor().isEmpty())
-                        .anyMatch(recovery -> isUndoUnsafe(recovery, primary));
+                        .anyMatch(recovery -> isUndoWaitingForServer(recovery, primary));
     }
 
-    private boolean isUndoUnsafe(RecoveryRecord recovery, SimServer primary) {
+    private boolean isUndoWaitingForServer(RecoveryRecord recovery, SimServer primary) {
         long startNanos = Invariants.toSimulatedNanos(recovery.startedAt());
         boolean isCandidateInDoubt = recovery.intent()
                 .flatMap(RecoveryRecord.RecoveryIntent::successor)
                 .map(sim.network()::server)
                 .filter(candidate -> faults.wasImpaired(candidate, startNanos))
                 .filter(candidate -> faults.ongoingOutage(candidate).isPresent()
-                        || (candidate.isReadOnly() && !primary.executed().contains(candidate.executed()))
                         || cluster.operator().hasMaintenance()
                         || sim.state().recoveries().areRecoveriesDisabled())
                 .isPresent();
         return recovery.intent().isPresent()
-                && (isCandidateInDoubt
-                        || faults.outages(primary).stream()
-                                .anyMatch(period -> period.isOngoing()
-                                        || (period.outage.needsRestart() && period.endNanos >= startNanos)));
+                && (isCandidateInDoubt || faults.ongoingOutage(primary).isPresent());
     }
 
     /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */
@@ -156,17 +151,6 @@ final class HarmCheck {
     private boolean isLeftAloneAndReported() {
         return cluster.primary().isWritable()
                 && (cluster.hasLeftoverSemiSync() || (cluster.operator().hasMaintenance() && hasCriticalFinding()));
-    }
-
-    /** The leader cannot tell a deposed leader's late {@code STOP REPLICA} from an operator's. */
-    private boolean isLateStopReported() {
-        return cluster.primary().isWritable()
-                && checked.servers().stream()
-                        .anyMatch(server -> faults.wasStoppedLate(server)
-                                && !server.isReplicating()
-                                && server.source()
-                                        .equals(Optional.of(cluster.primary().key())))
-                && hasCriticalFinding();
     }
 
     private boolean hasCriticalFinding() {

@@ -18,6 +18,12 @@ public enum Invariant {
      * back a takeover. With {@code FenceIsolatedPrimary}, any node may fence a server in its own data center.
      */
     LEASE,
+
+    /**
+     * Once the leader has read a server, no statement of an earlier leader or of an abandoned call begins there. The fence in
+     * an isolated data center is exempt, because it belongs to no leader.
+     */
+    LATE_STATEMENT,
     /**
      * Every statement runs under a claim. A recovery is registered, an operation holds its lock, and a job holds its
      * cluster. No operation, job or repair changes a server of a running recovery, and no job or repair changes a locked
@@ -32,9 +38,8 @@ public enum Invariant {
 
     /**
      * Quorate does not make a server writable while it can reach another writable server. The other server is
-     * ignored if it came back within the last second, or if a forced failover failed to set it read-only. It is also
-     * ignored if it is a former candidate that was fenced because its reply was lost. The check is skipped if the node
-     * was paused between its last lease check and the statement.
+     * ignored if it came back within the last second, or if a forced failover failed to set it read-only. It is also ignored if an
+     * operator has made it writable, or has given its address to another server.
      */
     SINGLE_WRITER,
 
@@ -57,9 +62,8 @@ public enum Invariant {
     COMPLETE_SUCCESSOR,
 
     /**
-     * The final primary has every commit that semi-sync acknowledged. There are three exceptions: a recovery
-     * reported the loss; all replicas that had received the commit were impaired; or the successor restarted after
-     * its promotion and lost the old primary's last commits.
+     * The final primary has every commit that semi-sync acknowledged. There are two exceptions: a recovery reported the loss,
+     * or all replicas that had received the commit were impaired.
      */
     DURABILITY,
 
@@ -119,6 +123,15 @@ public enum Invariant {
      * the cluster "ready", and must report every replica that was left stopped.
      */
     CONVERGENCE,
+
+    /**
+     * Once every fault has healed, the cluster has one writable primary that can commit, every sound replica follows it, and no
+     * setting is left changed. {@link WholeCheck} lists the decisions that are left to a person; each needs a finding.
+     */
+    WHOLE,
+
+    /** Quorate reverts no change that an operator has made by hand in a whole cluster. */
+    ADOPTION,
 
     /**
      * A server that replicates from the primary ends with the same rows, apart from errant transactions. This is

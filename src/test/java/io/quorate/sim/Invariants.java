@@ -45,13 +45,16 @@ final class Invariants {
 
     void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
         claimChecks.check(statement);
-        if (simulation.checkedCluster(statement.server()).isTamperedWith()) {
-            return;
-        }
+
         statementChecks.check(statement);
-        if (outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY) {
+        if ((outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY)
+                && !simulation.checkedCluster(statement.server()).isTamperedWith()) {
             promotionChecks.checkBeforeStatement(statement);
         }
+    }
+
+    void checkLateStatement(Statement statement) {
+        statementChecks.checkNotOvertaken(statement);
     }
 
     private void checkSingleWritableServer(CheckedCluster cluster) {

@@ -55,10 +55,16 @@ final class LosslessChecks implements SimRaft.Listener {
         }
     }
 
-    /** A server that starts writable commits without semi-sync until Quorate notices. */
+    /** A server that starts writable commits without semi-sync until Quorate has enabled it again. */
     private boolean followsWritableRestart(Write write) {
         return sim.faults().outages(write.server()).stream()
-                .anyMatch(period -> period.restartsWritable && period.endNanos <= write.loggedAtNanos());
+                .anyMatch(period -> period.restartsWritable
+                        && period.endNanos <= write.loggedAtNanos()
+                        && sim.network().writes().stream()
+                                .noneMatch(other -> other.server() == write.server()
+                                        && other.wasAcknowledgedByReplicas()
+                                        && other.loggedAtNanos() >= period.endNanos
+                                        && other.loggedAtNanos() <= write.loggedAtNanos()));
     }
 
     /** Whether the server has lost transactions in a restart while it was the primary. */
@@ -69,6 +75,9 @@ final class LosslessChecks implements SimRaft.Listener {
     /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
     private boolean wasAcknowledgedByLostReplicas(Write write) {
         return cluster.recoveries().stream()
+                .filter(recovery -> write.receivers().stream()
+                        .allMatch(host -> sim.faults()
+                                .hadOutage(sim.server(host), Invariants.toSimulatedNanos(recovery.startedAt()))))
                 .filter(recovery -> recovery.successor().isPresent()
                         && recovery.failure().key().equals(write.server().key()))
                 .anyMatch(recovery -> write.acknowledgedAtNanos() > Invariants.toSimulatedNanos(recovery.startedAt())
@@ -101,7 +110,8 @@ final class LosslessChecks implements SimRaft.Listener {
                 .flatMap(Optional::stream)
                 .reduce((earlier, later) -> later)
                 .map(sim.network()::server)
-                .filter(server -> !hasLostDataAsPrimary(server) && !sim.faults().mayReuseGtids(cluster));
+                .filter(server -> (server.isWritable() || !hasLostDataAsPrimary(server))
+                        && !sim.faults().mayReuseGtids(cluster));
         for (Write write : writes) {
             if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");

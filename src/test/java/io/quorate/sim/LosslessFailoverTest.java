@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
@@ -118,6 +120,16 @@ class LosslessFailoverTest {
             sim.setPromotionRule("db2", PromotionRule.PREFER);
             CompletableFuture<Acknowledgers> recordBefore = new CompletableFuture<>();
             CompletableFuture<Integer> countBefore = new CompletableFuture<>();
+            // The reconciler may add a replica right after the failover, while its view still lacks one.
+            CompletableFuture<List<String>> acknowledgingAtEnd = new CompletableFuture<>();
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof RecoveryChange.ResolveRecovery) {
+                        acknowledgingAtEnd.complete(acknowledging(sim));
+                    }
+                }
+            });
             sim.faults().beforeStatement(statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE, () -> {
                 recordBefore.complete(record(sim, "db2"));
                 countBefore.complete(
@@ -131,7 +143,7 @@ class LosslessFailoverTest {
             assertThat(recovery.result().orElseThrow().errors()).isEmpty();
             assertThat(recordBefore).isCompletedWithValue(Acknowledgers.of(List.of(sim.key("db3"), sim.key("db4")), 1));
             assertThat(countBefore).isCompletedWithValue(1);
-            assertThat(acknowledging(sim)).containsExactly("db3", "db4");
+            assertThat(acknowledgingAtEnd).isCompletedWithValue(List.of("db3", "db4"));
             assertThat(write(sim, "db2").wasAcknowledgedByReplicas()).isTrue();
             checks.check();
         });

@@ -59,6 +59,7 @@ final class OutageChecks {
                 return;
             }
             sim.recordCoverage(Coverage.FOLLOWED_ADVICE);
+            cluster.recordHelp();
             if (!sim.waitUntil(
                     () -> !firstCommand().equals(command)
                             && cluster.checked().runningRecoveries().isEmpty(),
@@ -116,11 +117,7 @@ final class OutageChecks {
 
     /** The leader's worst critical finding of the cluster, even if a downtime silences it. */
     private Optional<Finding> worstFinding() {
-        return sim.leader().stream()
-                .flatMap(leader -> cluster.checked().servers().stream()
-                        .flatMap(server -> leader.view().clusterOf(server.key()).stream())
-                        .distinct()
-                        .flatMap(view -> leader.services().ports().findings().ofCluster(view).stream()))
+        return cluster.findings()
                 .filter(finding -> finding.severity() == FindingSeverity.CRITICAL)
                 .min(Finding.WORST_FIRST);
     }

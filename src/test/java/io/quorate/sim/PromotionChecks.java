@@ -31,8 +31,6 @@ final class PromotionChecks implements SimRaft.Listener {
      * because two pings must time out and a forced reconnect must fail. */
     private static final Duration SHORTEST_STALL = Duration.ofSeconds(1);
 
-    private static final long ROUND_TRIPS_NANOS = Duration.ofMillis(10).toNanos();
-
     private final Simulation simulation;
     private final EventLoop loop;
 
@@ -64,8 +62,7 @@ final class PromotionChecks implements SimRaft.Listener {
         if (statement.kind() == Statement.Kind.RESET_REPLICATION && isAutomatic) {
             checkPrimaryHasFailed(failedPrimary, statement);
         } else if (statement.kind() == Statement.Kind.MAKE_WRITABLE
-                && !statement.server().isWritable()
-                && !hasRestartedSinceSending(statement)) {
+                && !statement.server().isWritable()) {
             checkSuccessorHasAllCommits(statement.server(), failedPrimary, recovery);
         } else if (statement.kind() == Statement.Kind.CHANGE_SOURCE
                 && recovery.intent()
@@ -73,13 +70,6 @@ final class PromotionChecks implements SimRaft.Listener {
                         .equals(Optional.of(statement.server().key()))) {
             simulation.recordCoverage(Coverage.CATCH_UP);
         }
-    }
-
-    /** No check can cover a restart while the statement is on its way. */
-    private boolean hasRestartedSinceSending(Statement statement) {
-        return simulation.faults().outages(statement.server()).stream()
-                .anyMatch(
-                        period -> period.hasLostData && period.endNanos >= statement.sentAtNanos() - ROUND_TRIPS_NANOS);
     }
 
     private void checkPrimaryHasFailed(SimServer primary, Statement resetStatement) {

@@ -88,7 +88,22 @@ final class Scenario {
         sim.settle();
         clusters.forEach(ScenarioCluster::checkCommitsAndRoutes);
         sim.servers().forEach(this::countOutages);
-        clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice());
+        // Advice must also work while the faults last, but following it would hide what Quorate leaves undone.
+        if (plan.seed() % 4 == 1) {
+            clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice());
+        }
+        clusters.stream()
+                .filter(cluster -> !cluster.hasGotHelp() && !cluster.checked().isTamperedWith())
+                .map(cluster -> sim.fork(cluster.name(), () -> heal(cluster)))
+                .toList()
+                .forEach(sim.clock()::await);
+    }
+
+    private void heal(ScenarioCluster cluster) {
+        new WholeCheck(sim, cluster).healAndAwait();
+        cluster.checkCommitsAndRoutes();
+        new OutageChecks(sim, cluster).followAdvice();
+        new ManualChanges(sim, dice.split(), cluster).makeOne();
     }
 
     private void configure() {

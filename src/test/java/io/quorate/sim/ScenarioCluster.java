@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.findings.Finding;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
@@ -13,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One cluster of a {@link Scenario}, with its proxy, its client and its operator. */
 final class ScenarioCluster {
@@ -30,6 +32,7 @@ final class ScenarioCluster {
     private int hostCount;
     private boolean hasBeenLossless;
     private boolean hasGotStatement;
+    private boolean hasGotHelp;
 
     /** Adds the servers, the proxy and the client. */
     ScenarioCluster(Simulation sim, ClusterPlan plan) {
@@ -193,6 +196,24 @@ final class ScenarioCluster {
                                 .map(source -> (server.isReplicating() ? " below " : " stopped below ") + source.host())
                                 .orElse(""))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** The leader's findings, including those that a downtime silences. After a failover it may see several clusters. */
+    Stream<Finding> findings() {
+        return sim.leader().stream()
+                .flatMap(leader -> checked.servers().stream()
+                        .flatMap(server -> leader.view().clusterOf(server.key()).stream())
+                        .distinct()
+                        .flatMap(view -> leader.services().ports().findings().ofCluster(view).stream()));
+    }
+
+    void recordHelp() {
+        hasGotHelp = true;
+    }
+
+    /** Whether an operator has followed a finding's advice, and so may have accepted a loss. */
+    boolean hasGotHelp() {
+        return hasGotHelp;
     }
 
     private boolean isGuaranteed() {

@@ -85,6 +85,7 @@ public final class SimNode {
         this.tasks = tasks;
         this.gateways = gateways;
         this.log = environment.raft().join(name, tasks);
+        gateways.followLeadership(() -> log.leadership().ownEpoch());
         this.probers = new SimProbers(tasks, gateways, ProbeSettingsMapper.settings(configuration), this::observe);
         NodeFacts facts = new NodeFacts(name, name, "simulated", "memory", tasks.instant(), Optional.empty());
         this.readModel = new LiveReadModel(

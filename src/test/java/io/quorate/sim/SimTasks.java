@@ -62,7 +62,7 @@ public final class SimTasks implements Tasks {
         if (isInline) {
             after(delay, task);
         } else {
-            loop.start(this, toCappedNanos(delay) + jitterNanos(), ClaimChecks.withSender(task));
+            loop.start(this, toCappedNanos(delay) + jitterNanos(), task);
         }
     }
 

@@ -112,10 +112,10 @@ public final class Simulation {
         raft.listen(new LogRecorder(this, loop.trace()));
         this.invariants = new Invariants(this, loop);
         network.onStatement(this::beforeStatement);
-        network.onLateStatement(lateStatement -> loop.trace()
-                .add(
-                        lateStatement.node(),
-                        () -> lateStatement.server().name() + "> " + lateStatement.text() + " (after the hang)"));
+        network.onLateStatement(statement -> {
+            loop.trace().add(statement.node(), () -> statement.server().name() + "> " + statement.text() + " (late)");
+            invariants.checkLateStatement(statement);
+        });
         network.onEvent(event -> loop.trace().add("mysql", event));
     }
 
@@ -149,10 +149,14 @@ public final class Simulation {
         if (loop.currentProcess().isCrashed()) {
             throw new EventLoop.Crash();
         }
+        int process = statement.server().incarnation();
         StatementOutcome statementOutcome = faults.applyStatementTriggers(statement);
         loop.trace().add(statement.node(), () -> statement.server().name() + "> " + statement.text());
         statementWatchers.forEach(watcher -> watcher.accept(statement));
-        invariants.checkBeforeStatement(statement, statementOutcome);
+        // A fault may just have ended the process, and the statement with it.
+        invariants.checkBeforeStatement(
+                statement,
+                statement.server().incarnation() == process ? statementOutcome : StatementOutcome.LOSE_REQUEST);
         return statementOutcome;
     }
 

@@ -44,7 +44,10 @@ class SimulationTest {
                     Circumstance.values(),
                     Faults.Outage.values(),
                     new StatementOutcome[] {
-                        StatementOutcome.FAIL, StatementOutcome.LOSE_REQUEST, StatementOutcome.LOSE_REPLY
+                        StatementOutcome.FAIL,
+                        StatementOutcome.LOSE_REQUEST,
+                        StatementOutcome.LOSE_REPLY,
+                        StatementOutcome.DELAY
                     },
                     new JobKind[] {JobKind.ROLLING_RESTART, JobKind.DRILL, JobKind.TAKEOVER})
             .flatMap(Stream::of)

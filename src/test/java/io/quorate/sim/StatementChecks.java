@@ -73,9 +73,7 @@ final class StatementChecks implements SimRaft.Listener {
         Optional<RecoveryRecord> recovery = cluster.runningRecoveries().stream()
                 .filter(runningRecovery -> runningRecovery.node().equals(statement.node()))
                 .findFirst();
-        if (statement.kind() == Kind.STOP_REPLICATION && isFromLeaderDeposedWhilePaused(statement)) {
-            simulation.faults().recordLateStop(statement.server());
-        }
+        checkNotOvertaken(statement);
         boolean isReplicaOfFailedServer = recovery.filter(runningRecovery -> statement
                         .server()
                         .source()
@@ -201,9 +199,7 @@ final class StatementChecks implements SimRaft.Listener {
         Faults faults = simulation.faults();
         SimTasks node = simulation.node(statement.node()).tasks();
         long graceStart = statement.sentAtNanos() - RETURNED_SERVER_GRACE_NANOS;
-        if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - MAX_STEP_NANOS) {
-            return;
-        }
+
         long since = node.pausedUntil() >= graceStart
                 ? Math.min(graceStart, node.pausedAt() - RETURNED_SERVER_GRACE_NANOS)
                 : graceStart;
@@ -219,23 +215,21 @@ final class StatementChecks implements SimRaft.Listener {
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly
-                    && !isBeingFenced(otherServer, recovery)) {
+                    && !isOperatorsWriter(otherServer)) {
                 fail(Invariant.SINGLE_WRITER, statement, "while " + otherServer.name() + " is reachable and writable");
             }
         }
     }
 
-    /**
-     * A promotion candidate whose reply to a statement was lost counts as unreachable, and is fenced asynchronously.
-     */
-    private boolean isBeingFenced(SimServer server, Optional<RecoveryRecord> recovery) {
-        return simulation.state().recoveries().serverStatuses().isFenced(server.key())
-                && recovery.filter(runningRecovery ->
-                                !runningRecovery.failure().key().equals(server.key()))
-                        .filter(runningRecovery -> simulation
-                                .faults()
-                                .hadFailedStatement(server, Invariants.toSimulatedNanos(runningRecovery.startedAt())))
-                        .isPresent();
+    /** A server that is not the cluster's, or that an operator has made writable without promoting it. */
+    private boolean isOperatorsWriter(SimServer server) {
+        return server.isNewAtAddress() || simulation.faults().wasMadeWritableByHand(server);
+    }
+
+    void checkNotOvertaken(Statement statement) {
+        if (statement.isOvertaken() && statement.claim().needsAdmission()) {
+            fail(Invariant.LATE_STATEMENT, statement, "after the leader had read that server");
+        }
     }
 
     private void fail(Invariant invariant, Statement statement, String circumstance) {

@@ -44,22 +44,26 @@ public interface BinaryLogs {
      */
     Optional<GtidSet> previousGtids(String file) throws ServerException;
 
-    /** Rotates to a new binary log file. */
-    void flush() throws ServerException;
-
-    /** Deletes all files before the given one. Files that are still being read are kept, without an error. */
-    void purgeTo(String file) throws ServerException;
-
     /** The hosts that are reading the binary log now: replicas and other clients of the replication protocol. */
     List<String> dumpThreadHosts() throws ServerException;
 
     /** The output of {@code SHOW GRANTS} for Quorate's account. */
     List<String> grants() throws ServerException;
 
-    /**
-     * Runs a no-op statement so that it appears in the binary log. Waits at most a few seconds for locks.
-     *
-     * @throws ServerException error 1290 if the server is read-only, where the entry would be an errant transaction
-     */
-    void writePseudoGtid(String statement) throws ServerException;
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends BinaryLogs {
+
+        /** Rotates to a new binary log file. */
+        void flush() throws ServerException;
+
+        /** Deletes all files before the given one. Files that are still being read are kept, without an error. */
+        void purgeTo(String file) throws ServerException;
+
+        /**
+         * Runs a no-op statement so that it appears in the binary log. Waits at most a few seconds for locks.
+         *
+         * @throws ServerException error 1290 if the server is read-only, where the entry would be an errant transaction
+         */
+        void writePseudoGtid(String statement) throws ServerException;
+    }
 }

@@ -10,15 +10,8 @@ import java.util.Optional;
  * timeout of their {@link ServerGateway}.
  */
 public interface ChannelSettings {
-    /** The temporary channel of {@link ServerGateway#tryConnecting}. Probes ignore it. */
+    /** The temporary channel of {@link ServerWriter#tryConnecting}. Probes ignore it. */
     String TRIAL_CHANNEL = "quorate_trial";
-
-    /**
-     * Sets {@code SOURCE_DELAY}. The SQL thread must be stopped (MariaDB: both threads).
-     *
-     * @param delay whole seconds
-     */
-    void setDelay(String channel, Duration delay) throws ServerException;
 
     /**
      * Reads the channel's account with {@code ReplicationCredentialsQuery}, falling back to MySQL's
@@ -26,15 +19,26 @@ public interface ChannelSettings {
      */
     Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException;
 
-    /** Changes the channel's account. The I/O thread must be stopped (MariaDB: both threads). */
-    void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException;
-
     /** The channel's connection options; empty if the channel does not exist. */
     Map<ChannelOption, String> readOptions(String channel) throws ServerException;
 
-    /**
-     * Applies the options of another server's channel, creating this channel if needed. Skips host-specific options and
-     * keeps file paths that the channel already has. The I/O thread must be stopped (MariaDB: both threads).
-     */
-    void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException;
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends ChannelSettings {
+
+        /**
+         * Sets {@code SOURCE_DELAY}. The SQL thread must be stopped (MariaDB: both threads).
+         *
+         * @param delay whole seconds
+         */
+        void setDelay(String channel, Duration delay) throws ServerException;
+
+        /** Changes the channel's account. The I/O thread must be stopped (MariaDB: both threads). */
+        void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException;
+
+        /**
+         * Applies the options of another server's channel, creating this channel if needed. Skips host-specific options and
+         * keeps file paths that the channel already has. The I/O thread must be stopped (MariaDB: both threads).
+         */
+        void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException;
+    }
 }

@@ -23,52 +23,9 @@ public interface Clients {
      */
     List<BusyClient> listBusyClients(Duration minAge) throws ServerException;
 
-    /**
-     * Sets {@code offline_mode}, which disconnects and refuses all clients except administrators. Takes effect at once,
-     * even while hanging commits prevent setting {@code read_only}. Not available on MariaDB.
-     */
-    void setOfflineMode(boolean enabled) throws ServerException;
-
-    /**
-     * Kills client connections so that the clients reconnect to the new primary. Spares replicas, system threads and
-     * connections of Quorate's account.
-     *
-     * @return the number of connections killed
-     */
-    int disconnect() throws ServerException;
-
-    /**
-     * As {@link #disconnect}, but only for TCP connections from these hosts. Spares statements that have been running for
-     * two seconds, because a write to a read-only server fails at once.
-     */
-    default int disconnectFrom(Collection<String> hosts) throws ServerException {
-        return 0;
-    }
-
     /** Empty if the implementation cannot tell. */
     default Optional<ServerCapabilities> readCapabilities() throws ServerException {
         return Optional.empty();
-    }
-
-    /**
-     * Kills the binlog dump thread that serves the replica. If the server does not show its replicas' UUIDs, kills every
-     * dump thread that has the replica's address and account.
-     *
-     * @return whether there was such a thread
-     */
-    default boolean disconnectReplica(Instance replica) throws ServerException {
-        return false;
-    }
-
-    /**
-     * Ends the wait of MariaDB's commits for a semi-sync acknowledgement, so that they succeed. Does nothing if the
-     * binary log has a transaction that is not in {@code receivedGtids}.
-     *
-     * @param receivedGtids the transactions that a semi-sync replica is known to have received
-     * @return whether a wait was ended; always false for an implementation whose binary log a wait cannot block
-     */
-    default boolean endSemiSyncWait(GtidSet receivedGtids) throws ServerException {
-        return false;
     }
 
     /**
@@ -91,4 +48,56 @@ public interface Clients {
      * @param hasBacklog whether the replica has unapplied relay logs; InnoDB's transactions are examined only then
      */
     Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException;
+
+    /** What the server is doing for the session; empty if the implementation cannot tell. */
+    default Optional<SessionActivity> activityOf(long sessionId) throws ServerException {
+        return Optional.empty();
+    }
+
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends Clients {
+
+        /**
+         * Sets {@code offline_mode}, which disconnects and refuses all clients except administrators. Takes effect at once,
+         * even while hanging commits prevent setting {@code read_only}. Not available on MariaDB.
+         */
+        void setOfflineMode(boolean enabled) throws ServerException;
+
+        /**
+         * Kills client connections so that the clients reconnect to the new primary. Spares replicas, system threads and
+         * connections of Quorate's account.
+         *
+         * @return the number of connections killed
+         */
+        int disconnect() throws ServerException;
+
+        /**
+         * As {@link #disconnect}, but only for TCP connections from these hosts. Spares statements that have been running for
+         * two seconds, because a write to a read-only server fails at once.
+         */
+        default int disconnectFrom(Collection<String> hosts) throws ServerException {
+            return 0;
+        }
+
+        /**
+         * Kills the binlog dump thread that serves the replica. If the server does not show its replicas' UUIDs, kills every
+         * dump thread that has the replica's address and account.
+         *
+         * @return whether there was such a thread
+         */
+        default boolean disconnectReplica(Instance replica) throws ServerException {
+            return false;
+        }
+
+        /**
+         * Ends the wait of MariaDB's commits for a semi-sync acknowledgement, so that they succeed. Does nothing if the
+         * binary log has a transaction that is not in {@code receivedGtids}.
+         *
+         * @param receivedGtids the transactions that a semi-sync replica is known to have received
+         * @return whether a wait was ended; always false for an implementation whose binary log a wait cannot block
+         */
+        default boolean endSemiSyncWait(GtidSet receivedGtids) throws ServerException {
+            return false;
+        }
+    }
 }

@@ -12,9 +12,6 @@ import java.util.Optional;
  */
 public interface Cloning {
 
-    /** Installs the plugin if it is missing, and checks that Quorate's account has {@code BACKUP_ADMIN}. */
-    void prepareDonor() throws ServerException;
-
     /**
      * The tables whose rows a clone of this server would lack, each with its engine. An empty {@code Optional} means
      * that none were found but the account cannot see all tables.
@@ -26,24 +23,6 @@ public interface Cloning {
      * see all databases.
      */
     Optional<List<String>> userDatabases() throws ServerException;
-
-    /** Limits clones onto this server until it restarts. Installs the plugin if it is missing. */
-    void limitBandwidth(int mebibytesPerSecond) throws ServerException;
-
-    /** Installs the plugin if it is missing. Deletes no data. */
-    void prepareRecipient() throws ServerException;
-
-    /**
-     * Deletes this server's data and clones the donor. Clears {@code super_read_only} first and leaves it off. The
-     * statement is never retried. The clone continues if the connection breaks, so use {@link #status} to learn its
-     * outcome.
-     *
-     * @param serverUuid with {@code executed}, what the statement's own connection must find. Otherwise nothing is
-     *     deleted, and the call throws.
-     * @return true if the server restarts automatically; false if it has shut down and an operator must start it
-     * @throws ServerException also if the connection breaks for any reason
-     */
-    boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException;
 
     /**
      * The status of the running or most recent clone onto this server; empty if there is none or the server does not
@@ -69,5 +48,30 @@ public interface Cloning {
             /** Unless the clone failed at its very start, the server has neither its old data nor the donor's. */
             FAILED
         }
+    }
+
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends Cloning {
+
+        /** Installs the plugin if it is missing, and checks that Quorate's account has {@code BACKUP_ADMIN}. */
+        void prepareDonor() throws ServerException;
+
+        /** Limits clones onto this server until it restarts. Installs the plugin if it is missing. */
+        void limitBandwidth(int mebibytesPerSecond) throws ServerException;
+
+        /** Installs the plugin if it is missing. Deletes no data. */
+        void prepareRecipient() throws ServerException;
+
+        /**
+         * Deletes this server's data and clones the donor. Clears {@code super_read_only} first and leaves it off. The
+         * statement is never retried. The clone continues if the connection breaks, so use {@link #status} to learn its
+         * outcome.
+         *
+         * @param serverUuid with {@code executed}, what the statement's own connection must find. Otherwise nothing is
+         *     deleted, and the call throws.
+         * @return true if the server restarts automatically; false if it has shut down and an operator must start it
+         * @throws ServerException also if the connection breaks for any reason
+         */
+        boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException;
     }
 }

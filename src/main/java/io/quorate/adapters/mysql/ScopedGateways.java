@@ -43,17 +43,27 @@ public final class ScopedGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        return scoped(key, delegate.forProbing(key));
+        return scoped(ServerGateway.class, key, delegate.forProbing(key));
     }
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
-        return scoped(key, delegate.forOperations(key));
+        return scoped(ServerGateway.class, key, delegate.forOperations(key));
     }
 
     @Override
     public ServerGateway withTimeout(InstanceKey key, Duration timeout) {
-        return scoped(key, delegate.withTimeout(key, timeout));
+        return scoped(ServerGateway.class, key, delegate.withTimeout(key, timeout));
+    }
+
+    @Override
+    public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
+        return scoped(ServerWriter.class, key, delegate.forChanges(key, claim));
+    }
+
+    @Override
+    public ServerWriter forChanges(InstanceKey key, WriteClaim claim, Duration timeout) {
+        return scoped(ServerWriter.class, key, delegate.forChanges(key, claim, timeout));
     }
 
     @Override
@@ -61,14 +71,15 @@ public final class ScopedGateways implements ServerGateways {
         return delegate.isHostNameUnresolved(key);
     }
 
-    private ServerGateway scoped(InstanceKey key, ServerGateway gateway) {
+    private <G extends ServerGateway> G scoped(Class<G> type, InstanceKey key, G gateway) {
         return cluster.member(key)
                 .filter(ScopedGateways::isMultiSource)
                 .flatMap(Member::instance)
-                .map(server -> (ServerGateway) Proxy.newProxyInstance(
+                .map(server -> Proxy.newProxyInstance(
                         ServerGateway.class.getClassLoader(),
-                        new Class<?>[] {ServerGateway.class},
+                        new Class<?>[] {type},
                         (proxy, method, arguments) -> call(server, gateway, method, arguments)))
+                .map(type::cast)
                 .orElse(gateway);
     }
 

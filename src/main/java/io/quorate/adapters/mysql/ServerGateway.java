@@ -4,44 +4,38 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ScheduledEvents;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
- * Access to one server over a single connection, which is opened on first use and reopened after a failure.
+ * Read access to one server over a single connection, which is opened on first use and reopened after a failure.
  *
  * <p>Every call blocks, so use a dispatcher for blocking work. Concurrent calls are serialized, except
  * {@link #close()}, which cancels the running call. A call to an unresponsive server ends within its timeout, plus
  * network latency. Time spent logging in does not count towards the timeout, provided that the server keeps replying.
  *
- * <p>A changing statement is sent at most once. A server that has restarted since this gateway first reached it is made
- * writable only after a {@link #probe}.
+ * <p>On the leader, every call but a ping first ends the server's stale writer sessions; see {@link WriterSessions}.
  *
  * <p>Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; empty for the default channel.
  */
 public interface ServerGateway extends AutoCloseable {
 
     /**
-     * The value to which {@link #startReplicationWithShortTimeout} lowers {@code replica_net_timeout}. The I/O thread
+     * The value to which {@link ServerWriter#startReplicationWithShortTimeout} lowers {@code replica_net_timeout}. The I/O thread
      * keeps this value as its read timeout, so it must be longer than Quorate's default wait for a stalled primary. If
      * the thread timed out during that wait, it would reconnect with the normal timeout, and could not be stopped
      * while that attempt hangs.
      */
     int SHORT_CONNECT_TIMEOUT_SECONDS = 14;
 
-    /** The value to which {@link #tryConnecting} lowers {@code replica_net_timeout}. */
+    /** The value to which {@link ServerWriter#tryConnecting} lowers {@code replica_net_timeout}. */
     int TRIAL_CONNECT_TIMEOUT_SECONDS = 5;
 
     /** The value to which a forced reconnect lowers {@code replica_net_timeout}. */
     int RECONNECT_TIMEOUT_SECONDS = 1;
 
-    /** The value that {@link #limitSemiSyncStopWait} sets. */
+    /** The value that {@link ServerWriter#limitSemiSyncStopWait} sets. */
     Duration SEMI_SYNC_STOP_WAIT = Duration.ofSeconds(1);
 
     /** The address that this gateway connects to. */
@@ -86,55 +80,19 @@ public interface ServerGateway extends AutoCloseable {
      */
     ReplicationStatus readStatus() throws ServerException;
 
+    /** Whether no session of an earlier leader or of an abandoned call can still change the server. False on a follower. */
+    default boolean isSettled() throws ServerException {
+        return true;
+    }
+
     /** The current end of the server's binary log; empty if binary logging is off. */
     Optional<BinlogCoordinates> readBinlogEnd() throws ServerException;
-
-    /** Starts both threads of the channel. The SQL thread stops at these coordinates of the source's binary log. */
-    void startUntil(String channel, BinlogCoordinates until) throws ServerException;
-
-    /** Stops the given threads of the channel. Stopping a stopped thread is not an error. */
-    void stopReplication(String channel, ReplicationThreads threads) throws ServerException;
-
-    void startReplication(String channel, ReplicationThreads threads) throws ServerException;
-
-    /**
-     * Starts both threads with {@code replica_net_timeout} lowered from a minute to
-     * {@value #SHORT_CONNECT_TIMEOUT_SECONDS} seconds, so that the I/O thread can be stopped again if the source hangs.
-     * Uses the normal timeout if Quorate's account may not set the variable.
-     */
-    void startReplicationWithShortTimeout(String channel) throws ServerException;
-
-    /**
-     * Makes the channel's I/O thread reconnect to its source. This is harmless for a healthy source and reveals a hung
-     * or dead one.
-     *
-     * @param timeout how long the source may take to respond; whole seconds, at least one
-     * @param mayStart asked after each stop of the thread, which can take a minute. If false, the thread stays stopped
-     * @return whether the thread has connected
-     */
-    boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) throws ServerException;
 
     /**
      * Throws if the channel's I/O thread could not log in again after a stop. That is the case if its account was only
      * passed to {@code START REPLICA}, and {@code ReplicationCredentialsQuery} returns no account.
      */
     default void requireRestartable(String channel) throws ServerException {}
-
-    /** Restores {@code replica_net_timeout} if an interrupted call on this gateway left it lowered. */
-    default void restoreNetTimeout() throws ServerException {}
-
-    /** Sets {@code replica_net_timeout} to the original value if it still has the lowered one. Both are in seconds. */
-    void restoreNetTimeout(long lowered, long original) throws ServerException;
-
-    /**
-     * Tests whether this server can log in to the given source. The test uses a temporary channel that receives no
-     * events and is removed afterwards.
-     *
-     * @return why this server could not replicate from that source; empty if it could
-     */
-    Optional<String> tryConnecting(
-            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
-            throws ServerException;
 
     /** The current {@code replica_net_timeout} in seconds. */
     long netTimeout() throws ServerException;
@@ -158,61 +116,6 @@ public interface ServerGateway extends AutoCloseable {
      * @return whether the set was executed within the timeout
      */
     boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException;
-
-    /** Points the stopped channel at another source. Credentials and TLS settings are unchanged. */
-    void changeSource(String channel, SourceChange change) throws ServerException;
-
-    /** Runs {@code RESET REPLICA ALL} for the channel, which must be stopped. */
-    void resetReplication(String channel) throws ServerException;
-
-    /**
-     * Sets the server read-only or makes it writable. {@code withSuperReadOnly} also sets {@code super_read_only}.
-     * Making the server writable always clears both variables, {@code super_read_only} first.
-     *
-     * @param lockWaitTimeout how long setting read-only may wait for other sessions' statements, commits and table
-     *     locks before the server aborts the statement; whole seconds, at least one
-     */
-    void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
-
-    /** Uses a lock wait timeout of 30 seconds. */
-    default void setReadOnly(boolean readOnly, boolean withSuperReadOnly) throws ServerException {
-        setReadOnly(readOnly, withSuperReadOnly, Duration.ofSeconds(30));
-    }
-
-    /**
-     * Enables or disables the source side of semi-sync. Without the plugin, disabling does nothing and enabling fails.
-     */
-    void setSemiSyncSource(boolean enabled) throws ServerException;
-
-    /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */
-    void setSemiSyncReplica(boolean enabled) throws ServerException;
-
-    /** Installs whichever of the two semi-sync plugins is missing. MariaDB has both built in. */
-    void loadSemiSyncPlugins() throws ServerException;
-
-    /**
-     * Limits to {@link #SEMI_SYNC_STOP_WAIT} how long a semi-sync replica waits for a hung source when its I/O thread
-     * stops. Only MariaDB has such a wait: it connects to the source to end its binlog dump thread.
-     */
-    default void limitSemiSyncStopWait() throws ServerException {}
-
-    /** Sets how the source side of semi-sync waits; does not enable it. */
-    void configureSemiSync(SemiSyncSettings settings) throws ServerException;
-
-    /**
-     * Enables these events on a writable server and starts the event scheduler. If the scheduler was off, all other
-     * enabled events are disabled first, so that starting the scheduler does not make them run.
-     */
-    void enableEvents(List<ScheduledEvents.Name> events) throws ServerException;
-
-    /**
-     * Sets these events to {@code DISABLE ON REPLICA}. {@code super_read_only} is cleared for the duration of the
-     * change; {@code read_only} stays set.
-     */
-    void disableEvents(List<ScheduledEvents.Name> events) throws ServerException;
-
-    /** Runs {@code KILL QUERY}, which keeps the connection open. An idle connection is not an error. */
-    void killQuery(long connectionId) throws ServerException;
 
     BinaryLogs binaryLogs();
 

@@ -11,8 +11,16 @@ public interface ServerGateways {
     /** A gateway for probes, with a short read timeout. */
     ServerGateway forProbing(InstanceKey key);
 
-    /** A gateway for changes, with a long read timeout and its own connection. */
+    /** A gateway with a long read timeout. */
     ServerGateway forOperations(InstanceKey key);
+
+    /** Has the read timeout of {@link #forOperations}. */
+    ServerWriter forChanges(InstanceKey key, WriteClaim claim);
+
+    /** @param timeout as in {@link #withTimeout} */
+    default ServerWriter forChanges(InstanceKey key, WriteClaim claim, Duration timeout) {
+        return forChanges(key, claim);
+    }
 
     /**
      * A gateway for reading from a server that may hang, when the caller cannot wait long.

@@ -14,14 +14,18 @@ public interface ServerLifecycle {
     /** Whether Quorate's account has the {@code SHUTDOWN} privilege, which {@code RESTART} needs. */
     boolean mayRestart() throws ServerException;
 
-    /**
-     * Runs {@code RESTART} (MySQL 8.0 and later), unless the server's {@link #startTime} is no longer the given one. A
-     * repeated call therefore cannot restart the server twice. Returns before the server has stopped.
-     *
-     * @throws ServerException also if the connection breaks, in which case the server may be restarting
-     */
-    void restartIfStartedAt(long startTime) throws ServerException;
-
     /** Whether InnoDB is still reading the pages that were in its buffer pool at the last shutdown. */
     boolean isLoadingBufferPool() throws ServerException;
+
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends ServerLifecycle {
+
+        /**
+         * Runs {@code RESTART} (MySQL 8.0 and later), unless the server's {@link #startTime} is no longer the given one. A
+         * repeated call therefore cannot restart the server twice. Returns before the server has stopped.
+         *
+         * @throws ServerException also if the connection breaks, in which case the server may be restarting
+         */
+        void restartIfStartedAt(long startTime) throws ServerException;
+    }
 }

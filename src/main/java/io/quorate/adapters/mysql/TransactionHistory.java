@@ -19,39 +19,43 @@ public interface TransactionHistory {
      */
     Optional<FailingTransaction> failingTransaction(String channel) throws ServerException;
 
-    /**
-     * Commits an empty transaction with this GTID, so that the server never executes the real one. Has no effect if the
-     * GTID was already executed. Afterwards {@code GTID_NEXT} is {@code AUTOMATIC} again, or the connection is closed.
-     */
-    void injectEmpty(Gtid gtid) throws ServerException;
-
-    /**
-     * Makes the channel skip the next event group when it starts. The channel must be stopped (MariaDB: both threads).
-     * MySQL up to 8.0.19 refuses this with {@code GTID_MODE = ON} (error 1858).
-     */
-    void skipNext(String channel) throws ServerException;
-
-    /** Deletes all binary logs and, on MySQL, the executed GTID set. Cannot be undone. */
-    void reset() throws ServerException;
-
-    /** Sets {@code gtid_purged} on a MySQL server whose executed GTID set is empty. */
-    void setPurged(GtidSet set) throws ServerException;
-
-    /**
-     * Sets each domain of MariaDB's {@code gtid_slave_pos} to the later of its present value and
-     * {@code gtid_binlog_pos}. Like every change of that variable, this pauses the channels that are running.
-     */
-    void mergeBinlogPosition() throws ServerException;
-
     /** The GTID position at these coordinates of a MariaDB server's binary log; empty if the file was purged. */
     Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) throws ServerException;
 
-    /** Sets these domains of MariaDB's {@code gtid_slave_pos}, and keeps the others. */
-    void setReplicaPosition(MariaDbGtidSet position) throws ServerException;
+    /** The part that a {@link ServerWriter} adds. */
+    interface Writer extends TransactionHistory {
 
-    /**
-     * Ensures that a MariaDB server's next transactions get higher sequence numbers than those it has replicated, even
-     * if its binary log has been reset since. Does nothing on MySQL.
-     */
-    void continueSequenceNumbers() throws ServerException;
+        /**
+         * Commits an empty transaction with this GTID, so that the server never executes the real one. Has no effect if the
+         * GTID was already executed. Afterwards {@code GTID_NEXT} is {@code AUTOMATIC} again, or the connection is closed.
+         */
+        void injectEmpty(Gtid gtid) throws ServerException;
+
+        /**
+         * Makes the channel skip the next event group when it starts. The channel must be stopped (MariaDB: both threads).
+         * MySQL up to 8.0.19 refuses this with {@code GTID_MODE = ON} (error 1858).
+         */
+        void skipNext(String channel) throws ServerException;
+
+        /** Deletes all binary logs and, on MySQL, the executed GTID set. Cannot be undone. */
+        void reset() throws ServerException;
+
+        /** Sets {@code gtid_purged} on a MySQL server whose executed GTID set is empty. */
+        void setPurged(GtidSet set) throws ServerException;
+
+        /**
+         * Sets each domain of MariaDB's {@code gtid_slave_pos} to the later of its present value and
+         * {@code gtid_binlog_pos}. Like every change of that variable, this pauses the channels that are running.
+         */
+        void mergeBinlogPosition() throws ServerException;
+
+        /** Sets these domains of MariaDB's {@code gtid_slave_pos}, and keeps the others. */
+        void setReplicaPosition(MariaDbGtidSet position) throws ServerException;
+
+        /**
+         * Ensures that a MariaDB server's next transactions get higher sequence numbers than those it has replicated, even
+         * if its binary log has been reset since. Does nothing on MySQL.
+         */
+        void continueSequenceNumbers() throws ServerException;
+    }
 }

@@ -141,6 +141,9 @@ public final class MonitoringComponents {
                 () -> log.state().metadata().hostnameOverrides(),
                 nameService,
                 clock);
+        if (!configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
+            gateways.followLeadership(() -> log.leadership().ownEpoch());
+        }
         Supplier<MySqlSettings> mysql = liveConfiguration.derive(MySqlSettingsMapper::settings);
         liveConfiguration.onChange(() -> gateways.configure(mysql.get()));
         this.hostNames = new ResolverHostNames(gateways.resolver(), executor("quorate.probe-io"));

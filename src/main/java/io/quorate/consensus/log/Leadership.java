@@ -1,6 +1,7 @@
 package io.quorate.consensus.log;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The current leader, as known to this node.
@@ -14,4 +15,9 @@ public record Leadership(boolean isLeader, long epoch, Optional<String> leader) 
 
     /** No leader is known. */
     public static final Leadership NONE = new Leadership(false, 0, Optional.empty());
+
+    /** Empty unless this node may act as the leader. */
+    public OptionalLong ownEpoch() {
+        return isLeader ? OptionalLong.of(epoch) : OptionalLong.empty();
+    }
 }

@@ -69,6 +69,9 @@ final class LinkConnection {
                 if (dropsReplies || (fromClient && resetIfRequested(buffer, count))) {
                     return;
                 }
+                if (fromClient) {
+                    link.holdIfRequested(buffer, count);
+                }
                 LockSupport.parkNanos(link.delay().toNanos());
                 out.write(buffer, count, link.roundTrip().dividedBy(2).plus(handshakeDelay));
                 handshakeDelay = Duration.ZERO;

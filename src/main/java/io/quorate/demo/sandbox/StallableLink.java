@@ -38,6 +38,7 @@ public final class StallableLink implements AutoCloseable {
     private Optional<String> rejectedAccount = Optional.empty();
     private volatile Optional<String> fatalText = Optional.empty();
     private final AtomicReference<@Nullable Reset> pendingReset = new AtomicReference<>();
+    private volatile @Nullable HeldRequest heldRequest;
     private Duration delay = Duration.ZERO;
     private volatile Duration roundTrip = Duration.ZERO;
 
@@ -130,6 +131,17 @@ public final class StallableLink implements AutoCloseable {
     /** Cuts the link instead of forwarding the next unencrypted request that contains this text. */
     public void cutBefore(String text) {
         fatalText = Optional.of(text);
+    }
+
+    public void hold(HeldRequest request) {
+        heldRequest = request;
+    }
+
+    void holdIfRequested(byte[] request, int length) throws InterruptedException {
+        HeldRequest held = heldRequest;
+        if (held != null) {
+            held.holdIfMatching(request, length);
+        }
     }
 
     record Reset(String text, boolean isDelivered, Runnable action) {}

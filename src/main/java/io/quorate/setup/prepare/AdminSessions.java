@@ -4,8 +4,9 @@ import io.quorate.adapters.mysql.Accounts.Account;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettings.NameResolution;
 import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.connection.ConnectionFactory;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.connection.TlsContext;
@@ -65,8 +66,8 @@ final class AdminSessions implements AutoCloseable {
     }
 
     /** A node's access to the server, on a new connection of the administrator. The caller closes it. */
-    ServerGateway newGateway(InstanceKey key) {
-        return gateways.withTimeout(key, READ_TIMEOUT);
+    ServerWriter newGateway(InstanceKey key) {
+        return gateways.forChanges(key, WriteClaim.withoutLeader("prepare"), READ_TIMEOUT);
     }
 
     /** Returns why the server cannot be used; empty on success. */

@@ -1,6 +1,7 @@
 package io.quorate.setup.prepare;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
@@ -15,7 +16,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /** Waits for evidence that one channel replicates. It changes nothing, and closes both gateways. */
-record ChannelWatch(ServerGateway replica, String name, ServerGateway source) implements AutoCloseable {
+record ChannelWatch(ServerWriter replica, String name, ServerGateway source) implements AutoCloseable {
 
     static final Duration WAIT_LIMIT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;

@@ -2,7 +2,7 @@ package io.quorate.setup.prepare;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.jdbc.Statements;
@@ -121,7 +121,7 @@ final class GtidSwitch {
         }
     }
 
-    private void returnToCoordinates(ServerGateway server) throws SQLException, ServerException {
+    private void returnToCoordinates(ServerWriter server) throws SQLException, ServerException {
         StopPoint point = stopPoint.orElseThrow(() -> SqlErrors.notSent("another session has changed its channel"));
         server.stopReplication(name, ReplicationThreads.BOTH);
         // MySQL skips the transactions that it has applied since. MariaDB would apply them again.

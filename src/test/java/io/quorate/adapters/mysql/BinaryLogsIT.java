@@ -50,9 +50,9 @@ class BinaryLogsIT {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
                         fixture.sandbox().topology(distribution).replicas(1).start();
-                ServerGateway primary =
+                ServerWriter primary =
                         MySqlFixture.operationsGateway(topology.primary().key());
-                ServerGateway replica = MySqlFixture.operationsGateway(
+                ServerWriter replica = MySqlFixture.operationsGateway(
                         topology.server("replica1").key())) {
             topology.primary().execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
             for (int i = 1; i <= 10; i++) {
@@ -71,7 +71,7 @@ class BinaryLogsIT {
         }
     }
 
-    private static void assertReadsPageByPage(ServerGateway primary) throws ServerException {
+    private static void assertReadsPageByPage(ServerWriter primary) throws ServerException {
         List<BinaryLogFile> files = primary.binaryLogs().list();
         String file = files.get(files.size() - 1).name();
         assertThat(files.get(files.size() - 1).bytes()).isPositive();
@@ -89,7 +89,7 @@ class BinaryLogsIT {
      * Reads all events page by page. As documented for {@link BinaryLogs#events}, each page starts with the previous
      * page's last event, so that duplicate is dropped.
      */
-    private static List<BinlogEvent> readAllPages(ServerGateway server, BinlogCoordinates from, int pageSize)
+    private static List<BinlogEvent> readAllPages(ServerWriter server, BinlogCoordinates from, int pageSize)
             throws ServerException {
         List<BinlogEvent> allEvents = new ArrayList<>(server.binaryLogs().events(from, "", pageSize));
         while (true) {
@@ -102,7 +102,7 @@ class BinaryLogsIT {
         }
     }
 
-    private static void assertReadsPreviousGtids(SandboxServer server, ServerGateway primary) throws ServerException {
+    private static void assertReadsPreviousGtids(SandboxServer server, ServerWriter primary) throws ServerException {
         GtidSet gtidsBeforeFlush = primary.readStatus().executed().orElseThrow();
         int fileCountBeforeFlush = primary.binaryLogs().list().size();
         primary.binaryLogs().flush();
@@ -117,12 +117,12 @@ class BinaryLogsIT {
                 .isFalse();
     }
 
-    private static void assertReadsRelayLogs(SandboxServer server, ServerGateway replica) throws ServerException {
+    private static void assertReadsRelayLogs(SandboxServer server, ServerWriter replica) throws ServerException {
         server.execute("CREATE TABLE work.marker (id INT PRIMARY KEY)");
         Awaitility.await().atMost(TIMEOUT).until(() -> relayLogHasMarkerTable(replica));
     }
 
-    private static boolean relayLogHasMarkerTable(ServerGateway replica) throws ServerException {
+    private static boolean relayLogHasMarkerTable(ServerWriter replica) throws ServerException {
         ReplicationChannel channel = replica.readStatus().channel("").orElseThrow();
         String file = channel.relayCoordinates().file();
         List<BinlogEvent> events = replica.binaryLogs().events(BinlogCoordinates.relay(file, 0), "", 10_000);
@@ -130,7 +130,7 @@ class BinaryLogsIT {
                 && events.stream().anyMatch(event -> event.text().contains("work.marker"));
     }
 
-    private static void assertPurgesBinaryLogs(ServerGateway primary) throws ServerException {
+    private static void assertPurgesBinaryLogs(ServerWriter primary) throws ServerException {
         primary.binaryLogs().flush();
         List<BinaryLogFile> files = primary.binaryLogs().list();
         String lastFile = files.get(files.size() - 1).name();

@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.plan.Plan;
@@ -40,7 +41,7 @@ class BrokenConnectionIT {
     private MySqlFixture fixture;
     private SandboxServer server;
     private StallableLink link;
-    private ServerGateway gateway;
+    private ServerWriter gateway;
 
     @BeforeAll
     void start() {
@@ -69,7 +70,7 @@ class BrokenConnectionIT {
 
     @Test
     void aChangeWhoseReplyIsLostRunsOnce() throws ServerException {
-        try (ServerGateway direct = gatewayAt(server.port())) {
+        try (ServerWriter direct = gatewayAt(server.port())) {
             int files = direct.binaryLogs().list().size();
             link.resetAt(
                     "FLUSH BINARY",
@@ -90,12 +91,10 @@ class BrokenConnectionIT {
         Step fence = new Step.SetReadOnly(
                 gateway.key(), /* readOnly= */ true, /* superReadOnly= */ true, Duration.ofSeconds(20));
 
-        try (ServerConnections connections =
-                new ServerConnections(singleAccountGateways(MySqlFixture.settings(), InstantSource.system()))) {
-            PlanReport report = new PlanExecutor(
-                            connections,
-                            new ThreadTasks(task -> new Thread(task).start(), InstantSource.system()),
-                            StepStateStore.NONE)
+        Tasks tasks = new ThreadTasks(task -> new Thread(task).start(), InstantSource.system());
+        try (ServerWriters connections = new ServerWriters(
+                singleAccountGateways(MySqlFixture.settings(), InstantSource.system()), tasks, TestClaims.CLAIM)) {
+            PlanReport report = new PlanExecutor(connections, tasks, StepStateStore.NONE)
                     .run(
                             Plan.of(Stage.of(
                                     "Fence", ServerSteps.of(fence.key(), ServerSteps.FailurePolicy.ABORT, fence))),
@@ -151,7 +150,7 @@ class BrokenConnectionIT {
     void aConnectionThatAFirewallDroppedWhileIdleIsReplaced() throws Exception {
         server.execute("SET GLOBAL read_only = 0");
         try (TcpRelay firewall = new TcpRelay("127.0.0.1", 0, server.port());
-                ServerGateway idle = gatewayAt(firewall.port())) {
+                ServerWriter idle = gatewayAt(firewall.port())) {
             idle.readStatus();
             firewall.blackholeOpenConnections();
 
@@ -171,7 +170,7 @@ class BrokenConnectionIT {
         server.execute("SET GLOBAL read_only = 1");
     }
 
-    private static ServerGateway gatewayAt(int port) {
+    private static ServerWriter gatewayAt(int port) {
         return MySqlFixture.operationsGateway(new InstanceKey("127.0.0.1", port));
     }
 }

@@ -78,7 +78,7 @@ class HarmlessMonitoringIT {
         } finally {
             server.resume();
         }
-        try (ServerGateway gateway = gateways.forOperations(server.key())) {
+        try (ServerWriter gateway = gateways.forChanges(server.key(), TestClaims.CLAIM)) {
             gateway.setReadOnly(true, true);
             assertThat(gateway.readStatus().isReadOnly()).isTrue();
             gateway.setReadOnly(false, false);

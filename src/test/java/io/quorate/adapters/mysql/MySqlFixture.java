@@ -65,8 +65,8 @@ public final class MySqlFixture implements AutoCloseable {
         return singleAccountGateways(settings, InstantSource.system()).forProbing(key);
     }
 
-    public static ServerGateway operationsGateway(InstanceKey key) {
-        return singleAccountGateways(settings(), InstantSource.system()).forOperations(key);
+    public static ServerWriter operationsGateway(InstanceKey key) {
+        return singleAccountGateways(settings(), InstantSource.system()).forChanges(key, TestClaims.CLAIM);
     }
 
     @Override

@@ -137,7 +137,7 @@ class RepairDialectTest {
                         + "316d193c-70e5-11e5-adb2-ecf4bb2262ff:1-7:9'");
     }
 
-    private static TransactionHistory history(FakeSession session) {
+    private static TransactionHistory.Writer history(FakeSession session) {
         ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
         return new JdbcTransactionHistory(
                 new DirectCalls(session),

@@ -71,7 +71,7 @@ class RepairIT {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
                         fixture.sandbox().topology(distribution).replicas(1).start();
-                ServerGateway replica = MySqlFixture.operationsGateway(
+                ServerWriter replica = MySqlFixture.operationsGateway(
                         topology.server("replica1").key())) {
             SandboxServer primary = topology.primary();
             SandboxServer replicaServer = topology.server("replica1");
@@ -110,7 +110,7 @@ class RepairIT {
     }
 
     private static void assertSkipsTheFailingTransaction(
-            SandboxServer primary, SandboxServer replicaServer, ServerGateway replica, String setWorkersSql)
+            SandboxServer primary, SandboxServer replicaServer, ServerWriter replica, String setWorkersSql)
             throws Exception {
         replica.stopReplication("", ReplicationThreads.BOTH);
         replicaServer.execute(setWorkersSql);
@@ -149,7 +149,7 @@ class RepairIT {
 
     /** Without the performance schema, MySQL reports a parallel applier's transaction but not the cause. */
     private static void assertProbeExplainsTheError(
-            SandboxServer server, ServerGateway replica, FailingTransaction transaction, long duplicateId)
+            SandboxServer server, ServerWriter replica, FailingTransaction transaction, long duplicateId)
             throws ServerException {
         String message = replica.probe().channel().orElseThrow().sqlError().message();
         boolean isFromCoordinator = transaction.message().startsWith("Coordinator stopped");
@@ -163,18 +163,18 @@ class RepairIT {
     }
 
     /** Skipping is the only operation that needs SUPER on MariaDB, and the recommended account lacks it. */
-    private static void skipNextAsRoot(SandboxServer replicaServer, ServerGateway replica) throws ServerException {
+    private static void skipNextAsRoot(SandboxServer replicaServer, ServerWriter replica) throws ServerException {
         assertThatThrownBy(() -> replica.history().skipNext(""))
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1227));
         JdbcServerGateways rootGateways =
                 singleAccountGateways(MySqlSettingsFixtures.withAccount("root", Secret.NONE), InstantSource.system());
-        try (ServerGateway root = rootGateways.forOperations(replicaServer.key())) {
+        try (ServerWriter root = rootGateways.forChanges(replicaServer.key(), TestClaims.CLAIM)) {
             root.history().skipNext("");
         }
     }
 
-    private static void assertSetsTheDelay(ServerGateway replica, ServerDistribution distribution)
+    private static void assertSetsTheDelay(ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         ReplicationThreads threadsToStop = distribution.isMariaDb() ? ReplicationThreads.BOTH : ReplicationThreads.SQL;
         assertThatThrownBy(() -> replica.channelSettings().setDelay("", Duration.ofHours(1)))
@@ -187,7 +187,7 @@ class RepairIT {
         assertThat(channel(replica).configuredDelay()).isZero();
     }
 
-    private static void assertChangesTheAccount(ServerGateway replica, ServerDistribution distribution)
+    private static void assertChangesTheAccount(ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         ReplicationCredentials validCredentials = ReplicationCredentials.of("repl", Secret.of("repl"));
         if (distribution.isMariaDb()) {
@@ -209,7 +209,7 @@ class RepairIT {
         Awaitility.await().atMost(TIMEOUT).until(() -> channel(replica).isReplicating());
     }
 
-    private static void assertKillsAQuery(SandboxServer server, ServerGateway replica) throws Exception {
+    private static void assertKillsAQuery(SandboxServer server, ServerWriter replica) throws Exception {
         try (Connection connection = connectAsUser(server);
                 Statement statement = connection.createStatement()) {
             long id = connection.unwrap(JdbcConnection.class).getId();
@@ -244,7 +244,7 @@ class RepairIT {
         }
     }
 
-    private static void assertResetsGtidHistory(ServerGateway replica) throws ServerException {
+    private static void assertResetsGtidHistory(ServerWriter replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.BOTH);
         GtidSet executed = replica.readStatus().executed().orElseThrow();
         GtidSet withoutErrantGtids = executed.subtract(GtidSet.parse(ERRANT_GTIDS));
@@ -259,14 +259,14 @@ class RepairIT {
                 .isTrue();
     }
 
-    private static void awaitCaughtUp(SandboxServer primary, ServerGateway replica) throws ServerException {
+    private static void awaitCaughtUp(SandboxServer primary, ServerWriter replica) throws ServerException {
         try (ServerGateway gateway = MySqlFixture.probeGateway(primary.key())) {
             GtidSet executed = gateway.readStatus().executed().orElseThrow();
             assertThat(replica.awaitExecuted(executed, TIMEOUT)).isTrue();
         }
     }
 
-    private static ReplicationChannel channel(ServerGateway gateway) throws ServerException {
+    private static ReplicationChannel channel(ServerWriter gateway) throws ServerException {
         return gateway.readStatus().channel("").orElseThrow();
     }
 }

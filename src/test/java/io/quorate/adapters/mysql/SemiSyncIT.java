@@ -43,7 +43,7 @@ class SemiSyncIT {
                 .start()) {
             SandboxServer primary = topology.primary();
             SandboxServer replica = topology.server("replica1");
-            try (ServerGateway gateway = MySqlFixture.operationsGateway(primary.key())) {
+            try (ServerWriter gateway = MySqlFixture.operationsGateway(primary.key())) {
                 assertThat(gateway.probe().semiSync()).isEqualTo(SemiSync.NONE);
                 assertThatThrownBy(() -> gateway.setSemiSyncSource(true))
                         .isInstanceOfSatisfying(
@@ -64,15 +64,15 @@ class SemiSyncIT {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
                         fixture.sandbox().topology(distribution).replicas(1).start();
-                ServerGateway gateway =
+                ServerWriter gateway =
                         MySqlFixture.operationsGateway(topology.primary().key())) {
             assertSwitchesSemiSyncOnAndOff(gateway, topology.server("replica1"));
         }
     }
 
-    private static void assertSwitchesSemiSyncOnAndOff(ServerGateway primary, SandboxServer replicaServer)
+    private static void assertSwitchesSemiSyncOnAndOff(ServerWriter primary, SandboxServer replicaServer)
             throws ServerException {
-        try (ServerGateway replica = MySqlFixture.operationsGateway(replicaServer.key())) {
+        try (ServerWriter replica = MySqlFixture.operationsGateway(replicaServer.key())) {
             assertThat(primary.readStatus().isSemiSyncSource()).isFalse();
             primary.setSemiSyncSource(true);
             assertThat(primary.readStatus().isSemiSyncSource()).isTrue();

@@ -125,7 +125,7 @@ class ServerImpairmentsIT {
         ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
         fixture.assumeAvailable(distribution);
         try (SandboxServer server = fixture.sandbox().start(distribution);
-                ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
+                ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
             server.execute("CREATE USER app@'%' IDENTIFIED WITH mysql_native_password BY 'app'");
             try (Connection client = connect(server, "app")) {
                 gateway.clients().setOfflineMode(true);

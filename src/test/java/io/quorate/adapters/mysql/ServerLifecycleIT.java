@@ -28,8 +28,8 @@ class ServerLifecycleIT {
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MARIADB_11_4"})
     void theStartTimeChangesOnlyWithARestart(ServerDistribution distribution) throws ServerException {
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution);
-                ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
-            ServerLifecycle lifecycle = gateway.lifecycle();
+                ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
+            ServerLifecycle.Writer lifecycle = gateway.lifecycle();
             long before = lifecycle.startTime();
             await().pollInterval(Duration.ofMillis(5))
                     .during(Duration.ofMillis(1500))
@@ -48,8 +48,8 @@ class ServerLifecycleIT {
         try (SandboxServer server =
                         TestServers.sandbox(MYSQL).start(ServerSpec.of(MYSQL).supervised());
                 ServiceManager manager = ServiceManager.start(List.of(server), folder, stopped -> {});
-                ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
-            ServerLifecycle lifecycle = gateway.lifecycle();
+                ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
+            ServerLifecycle.Writer lifecycle = gateway.lifecycle();
             assertThat(lifecycle.mayRestart()).isFalse();
             server.execute("GRANT SHUTDOWN ON *.* TO quorate@'%'");
             gateway.close();
@@ -69,7 +69,7 @@ class ServerLifecycleIT {
     @Test
     void aServerWithoutASupervisorRefusesAndKeepsRunning() throws ServerException {
         try (SandboxServer server = TestServers.sandbox(MYSQL).start(MYSQL);
-                ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
+                ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
             server.execute("GRANT SHUTDOWN ON *.* TO quorate@'%'");
             long before = gateway.lifecycle().startTime();
 

@@ -54,8 +54,8 @@ class SessionSetupIT {
             assertSameProbeResult(probe(replica, MySqlFixture.settings()), replicaWithDefaults);
             clientStatement.execute("BEGIN");
             clientStatement.execute("INSERT INTO app.t VALUES (1)");
-            try (ServerGateway primaryGateway = MySqlFixture.operationsGateway(primary.key());
-                    ServerGateway replicaGateway = MySqlFixture.operationsGateway(replica.key())) {
+            try (ServerWriter primaryGateway = MySqlFixture.operationsGateway(primary.key());
+                    ServerWriter replicaGateway = MySqlFixture.operationsGateway(replica.key())) {
                 assertThat(primaryGateway.clients().listBusyClients(Duration.ofHours(1)))
                         .isEmpty();
                 replicaGateway.stopReplication("", ReplicationThreads.BOTH);

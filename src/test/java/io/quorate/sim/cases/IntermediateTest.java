@@ -161,6 +161,7 @@ class IntermediateTest {
     @Test
     void aReplicaThatCannotBeMovedLaterReturnsToItsSource() {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
             sim.faults().writeErrantTransaction("middle");
             sim.sleep(Duration.ofSeconds(15));

@@ -97,6 +97,7 @@ class LostCandidateTest {
     @EnumSource(Flavor.class)
     void aResumedFailoverChecksTheCandidateThatThePreviousLeaderReset(Flavor flavor) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.faults().onStatement(statementOn("best", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
@@ -188,6 +189,7 @@ class LostCandidateTest {
     @EnumSource(Flavor.class)
     void aReturningPrimaryIsSetReadOnlyWhileTheFailoverWaitsForTheCandidateToReply(Flavor flavor) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.faults().onStatement(statementOn("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");

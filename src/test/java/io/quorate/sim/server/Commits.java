@@ -216,6 +216,13 @@ final class Commits {
         }
     }
 
+    void cancelReadOnly(StatementExecution execution) {
+        if (pendingReadOnlyRequests.removeIf(request -> request.execution() == execution)) {
+            execution.fail(server.error(1317, "Query execution was interrupted"));
+            retryBlockedWrites();
+        }
+    }
+
     boolean isReadOnlyPending() {
         return !pendingReadOnlyRequests.isEmpty();
     }

@@ -1,11 +1,16 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.SessionActivity;
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -49,6 +54,11 @@ final class Connection {
 
     private Optional<BinlogStart> binlogStart = Optional.empty();
     private @Nullable Runnable onDisconnect;
+    WriteClaim claim = WriteClaim.withoutLeader("test");
+    private @Nullable ServerSession session;
+    private WriterSessions.@Nullable Admission admission;
+    private boolean needsSweep;
+    private boolean hasSentChange;
     private boolean isBusy;
     private boolean isPolling;
     private CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
@@ -86,6 +96,9 @@ final class Connection {
                     "Another call to " + key + " was still running after " + timeout.toMillis() + " ms");
         }
         isBusy = true;
+        needsSweep = true;
+        hasSentChange = false;
+        var unused = gateways.currentEpoch();
         deadline = deadlineNanos;
         cancellation = new CompletableFuture<>();
         gateways.openConnections.add(this);
@@ -97,8 +110,37 @@ final class Connection {
         }
     }
 
+    void ping(Duration timeout) throws ServerException {
+        call(timeout, this::roundTrip);
+    }
+
+    boolean isSettled() throws ServerException {
+        return read(server -> sweep(/* mayBlock= */ true));
+    }
+
+    boolean sweep(boolean mayBlock) throws ServerException {
+        return gateways.sessions.sweep(key, new SimSessionCommands(this, Objects.requireNonNull(session), mayBlock));
+    }
+
+    OptionalLong sessionId() {
+        return session == null ? OptionalLong.empty() : OptionalLong.of(session.id);
+    }
+
     <T> T read(Query<T> query) throws ServerException {
-        return call(callTimeout, () -> query(query));
+        OptionalLong epoch = gateways.currentEpoch();
+        long startedAt = now();
+        return call(
+                callTimeout,
+                () -> query(server -> {
+                    recordRead(server, epoch, startedAt);
+                    return query.runOn(server);
+                }));
+    }
+
+    void recordRead(SimServer server, OptionalLong epoch, long startedAt) {
+        if (epoch.isPresent() && epoch.equals(gateways.currentEpoch())) {
+            server.leaderReads.add(epoch.getAsLong(), startedAt);
+        }
     }
 
     void change(Statement.Kind kind, String text, Change change) throws ServerException {
@@ -157,11 +199,71 @@ final class Connection {
     }
 
     void executeBlocking(Statement.Kind kind, String text, BlockingChange change) throws ServerException {
-        long sentAt = now();
+        admit();
+        Request request = new Request(kind, text, change);
+        Optional<WriterSessions.Admission> admitted = Optional.ofNullable(admission);
+        admitted.ifPresent(open -> open.setChanging(true));
+        hasSentChange = true;
+        try {
+            send(request);
+        } catch (ServerException e) {
+            throw e.failure().kind() == ProbeFailure.Kind.REFUSED ? e.withUnconfirmedChange() : e;
+        } finally {
+            admitted.ifPresent(open -> open.setChanging(false));
+            request.abandonedAt = eventQueue.now();
+        }
+    }
+
+    /** Connects, sweeps and marks, as far as that is still needed. */
+    void admit() throws ServerException {
+        if (session == null || (hasEnded(session) && isResponding(session.server))) {
+            roundTrip();
+        }
+        sweepOnce();
+        if (admission == null && claim.needsAdmission()) {
+            try {
+                admission = gateways.sessions.admit(
+                        key,
+                        claim,
+                        new SimSessionCommands(this, Objects.requireNonNull(session), /* mayBlock= */ true));
+            } catch (ServerException e) {
+                dropSession();
+                throw e;
+            }
+        }
+    }
+
+    private void sweepOnce() throws ServerException {
+        if (needsSweep) {
+            needsSweep = false;
+            sweep(/* mayBlock= */ true);
+        }
+    }
+
+    private static boolean hasEnded(ServerSession open) {
+        return open.isKilled || open.activity() == SessionActivity.GONE;
+    }
+
+    /** One round trip that fails if the session has ended. */
+    SimServer sendOn(ServerSession expected) throws ServerException {
+        SimServer target = roundTrip();
+        if (session != expected) {
+            throw connectionRefusedException();
+        }
+        return target;
+    }
+
+    private SimServer sendRequest() throws ServerException {
+        SimServer target = roundTrip();
+        sweepOnce();
+        return target;
+    }
+
+    private void send(Request request) throws ServerException {
         int incarnationAtSend = sessionServerIncarnation;
         SimServer target;
         try {
-            target = sendRequest();
+            target = sendOn(request.sender);
         } catch (ServerException e) {
             SimServer server = server();
             if (server != null
@@ -169,27 +271,69 @@ final class Connection {
                     && server.incarnation() == incarnationAtSend
                     && !network.isCut(gateways.node, server.name())) {
                 // The request stays in the socket buffer of the hung server, even if the connection is closed.
-                server.runOrDefer(() -> {
-                    network.reportLateStatement(new Statement(gateways.node, server, kind, text, sentAt));
-                    change.begin(server, new StatementExecution());
-                });
+                server.runOrDefer(() -> request.beginLate(server));
             }
             throw e;
         }
-        StatementOutcome outcome = network.outcomeOf(new Statement(gateways.node, target, kind, text, sentAt));
+        StatementOutcome outcome = network.outcomeOf(request.statement(target));
+        request.sender.hasHeldRequest = outcome != StatementOutcome.EXECUTE && outcome != StatementOutcome.FAIL;
         if (outcome == StatementOutcome.FAIL) {
-            throw target.error(1105, "injected failure of " + text);
+            throw target.error(1105, "injected failure of " + request.text);
         }
-        StatementExecution execution = new StatementExecution();
         // The StatementListener may have killed the server or made it hang.
         if (outcome != StatementOutcome.LOSE_REQUEST && target.incarnation() == sessionServerIncarnation) {
-            eventQueue.applyChange(() -> target.runOrDefer(() -> change.begin(target, execution)));
+            eventQueue.applyChange(
+                    outcome == StatementOutcome.DELAY
+                            ? () -> target.schedule(network.nextStatementDelayNanos(), () -> request.beginLate(target))
+                            : () -> target.runOrDefer(() -> request.begin(target)));
         }
-        if (outcome != StatementOutcome.EXECUTE) {
+        if (outcome == StatementOutcome.LOSE_REQUEST || outcome == StatementOutcome.LOSE_REPLY) {
             awaitOrFail(deadline, () -> false);
         }
-        awaitReply(target, execution::isDone);
-        execution.throwIfFailed();
+        awaitReply(target, request.execution::isDone);
+        request.execution.throwIfFailed();
+    }
+
+    /** A changing statement on its way. */
+    private final class Request {
+        final Statement.Kind kind;
+        final String text;
+        final BlockingChange change;
+        final StatementExecution execution = new StatementExecution();
+        final long sentAt = now();
+        final ServerSession sender = Objects.requireNonNull(session);
+        final long epoch = gateways.lastEpoch();
+        long abandonedAt = Long.MAX_VALUE;
+
+        Request(Statement.Kind kind, String text, BlockingChange change) {
+            this.kind = kind;
+            this.text = text;
+            this.change = change;
+        }
+
+        Statement statement(SimServer server) {
+            return new Statement(
+                    gateways.node,
+                    claim,
+                    server,
+                    kind,
+                    text,
+                    sentAt,
+                    server.leaderReads.haveOvertaken(epoch, abandonedAt));
+        }
+
+        void begin(SimServer server) {
+            sender.begin(kind, execution);
+            change.begin(server, execution);
+        }
+
+        void beginLate(SimServer server) {
+            sender.hasHeldRequest = false;
+            if (!sender.isKilled) {
+                network.reportLateStatement(statement(server));
+                begin(server);
+            }
+        }
     }
 
     /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */
@@ -218,7 +362,7 @@ final class Connection {
     }
 
     /** Waits for one round trip, plus a login if necessary. Returns when the server has the request. */
-    private SimServer sendRequest() throws ServerException {
+    private SimServer roundTrip() throws ServerException {
         SimServer target = server();
         if (target == null) {
             throw unknownHostException();
@@ -232,7 +376,7 @@ final class Connection {
                 : deadline;
         gateways.tasks.waitFor(cancellation, Duration.ofNanos(latency));
         awaitOrFail(responseDeadlineNanos, () -> isResponding(target));
-        if (!target.isUp()) {
+        if (!target.isUp() || (hasSentChange && (session == null || hasEnded(session)))) {
             throw connectionRefusedException();
         }
         open(target);
@@ -243,10 +387,15 @@ final class Connection {
         int expectedIncarnation = sessionServerIncarnation;
         awaitOrFail(
                 deadline,
-                () -> isResponding(target) && (target.incarnation() != expectedIncarnation || isReady.getAsBoolean()));
-        if (target.incarnation() != expectedIncarnation) {
+                () -> isResponding(target)
+                        && (target.incarnation() != expectedIncarnation || isKilled() || isReady.getAsBoolean()));
+        if (target.incarnation() != expectedIncarnation || isKilled()) {
             throw connectionRefusedException();
         }
+    }
+
+    private boolean isKilled() {
+        return session != null && session.isKilled;
     }
 
     private void awaitOrFail(long deadlineNanos, BooleanSupplier condition) throws ServerException {
@@ -274,7 +423,9 @@ final class Connection {
     }
 
     private void open(SimServer target) {
-        if (sessionServerIncarnation != target.incarnation()) {
+        if (sessionServerIncarnation != target.incarnation() || isKilled()) {
+            endSession();
+            session = new ServerSession(target);
             sessionServerIncarnation = target.incarnation();
             binlogStart = Optional.empty();
             gateways.openConnections.add(this);
@@ -326,6 +477,9 @@ final class Connection {
     }
 
     void close() {
+        if (!isBusy && admission != null) {
+            admission.release();
+        }
         dropSession();
         gateways.openConnections.remove(this);
         if (isBusy) {
@@ -335,7 +489,19 @@ final class Connection {
         }
     }
 
+    private void endSession() {
+        if (admission != null) {
+            admission.abandon();
+            admission = null;
+        }
+        if (session != null) {
+            session.isClosedByClient = true;
+            session = null;
+        }
+    }
+
     private void dropSession() {
+        endSession();
         sessionServerIncarnation = CLOSED;
         onDisconnect = null;
         if (lastServer != null) {

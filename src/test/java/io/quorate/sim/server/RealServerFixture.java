@@ -4,8 +4,8 @@ import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAc
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;
@@ -152,12 +152,12 @@ final class RealServerFixture implements ContractServerFixture {
     }
 
     private interface GatewayAction {
-        void applyTo(ServerGateway gateway) throws ServerException;
+        void applyTo(ServerWriter gateway) throws ServerException;
     }
 
     private void onEachServer(GatewayAction action) {
         for (SandboxServer server : servers) {
-            try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
+            try (ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
                 action.applyTo(gateway);
             } catch (ServerException e) {
                 throw new IllegalStateException("Failed to reset " + server, e);

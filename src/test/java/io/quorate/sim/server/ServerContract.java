@@ -16,7 +16,9 @@ import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogStart;
@@ -69,9 +71,9 @@ abstract class ServerContract {
     private ContractServerFixture servers;
     private ServerGateways gateways;
     private SoftAssertions softly;
-    private ServerGateway primary;
-    private ServerGateway replicaA;
-    private ServerGateway replicaB;
+    private ServerWriter primary;
+    private ServerWriter replicaA;
+    private ServerWriter replicaB;
 
     abstract ContractServerFixture createFixture();
 
@@ -620,7 +622,7 @@ abstract class ServerContract {
         servers.tasks().sleep(SHORT_TIMEOUT);
         softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.CONNECTING);
         softly.assertThat(channel(replicaA).ioError().isPresent()).isFalse();
-        ServerGateway secondConnection = connect(REPLICA_A_INDEX);
+        ServerWriter secondConnection = connect(REPLICA_A_INDEX);
 
         CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
@@ -647,7 +649,7 @@ abstract class ServerContract {
         replicaA.startReplication("", IO);
         servers.tasks().sleep(SHORT_TIMEOUT);
 
-        ServerGateway secondConnection = connect(REPLICA_A_INDEX);
+        ServerWriter secondConnection = connect(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
@@ -729,7 +731,7 @@ abstract class ServerContract {
     @Test
     void aKilledClientGetsNoAcknowledgementForItsWaitingCommit() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
-        ServerGateway secondConnection = connect(PRIMARY_INDEX);
+        ServerWriter secondConnection = connect(PRIMARY_INDEX);
         CompletableFuture<Integer> setReadOnlyError = servers.fork(() ->
                 errorNumberOf(() -> secondConnection.setReadOnly(true, /* withSuperReadOnly= */ true, LONG_TIMEOUT)));
         await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
@@ -835,8 +837,8 @@ abstract class ServerContract {
         return servers.flavor() == Flavor.MARIADB;
     }
 
-    private ServerGateway connect(int server) {
-        ServerGateway gateway = gateways.forOperations(servers.key(server));
+    private ServerWriter connect(int server) {
+        ServerWriter gateway = gateways.forChanges(servers.key(server), TestClaims.CLAIM);
         openGateways.add(gateway);
         return gateway;
     }
@@ -857,21 +859,21 @@ abstract class ServerContract {
         awaitReceived(replicaA, primary);
     }
 
-    private void setOneHourDelay(ServerGateway replica) throws ServerException {
+    private void setOneHourDelay(ServerWriter replica) throws ServerException {
         replica.stopReplication("", BOTH);
         replica.channelSettings().setDelay("", Duration.ofHours(1));
         replica.startReplication("", BOTH);
         awaitConnected(replica);
     }
 
-    private void promote(ServerGateway replica) throws ServerException {
+    private void promote(ServerWriter replica) throws ServerException {
         replica.stopReplication("", BOTH);
         replica.resetReplication("");
         replica.history().continueSequenceNumbers();
         replica.setReadOnly(false, /* withSuperReadOnly= */ true);
     }
 
-    private void repoint(ServerGateway replica, int source) throws ServerException {
+    private void repoint(ServerWriter replica, int source) throws ServerException {
         replica.stopReplication("", BOTH);
         replica.changeSource("", gtidSourceChange(source));
         replica.startReplicationWithShortTimeout("");
@@ -884,22 +886,22 @@ abstract class ServerContract {
                 Optional.empty());
     }
 
-    private static ReplicationChannel channel(ServerGateway replica) throws ServerException {
+    private static ReplicationChannel channel(ServerWriter replica) throws ServerException {
         return replica.readStatus().channel("").orElseThrow();
     }
 
-    private static GtidSet executedGtids(ServerGateway server) throws ServerException {
+    private static GtidSet executedGtids(ServerWriter server) throws ServerException {
         return server.readStatus().executed().orElseThrow();
     }
 
-    private void awaitApplied(ServerGateway replica, ServerGateway source) throws ServerException {
+    private void awaitApplied(ServerWriter replica, ServerWriter source) throws ServerException {
         boolean isApplied = replica.awaitExecuted(executedGtids(source), LONG_TIMEOUT);
         assertThat(isApplied)
                 .as("the replica has caught up; its channel: %s", channel(replica))
                 .isTrue();
     }
 
-    private void awaitReceived(ServerGateway replica, ServerGateway source) throws ServerException {
+    private void awaitReceived(ServerWriter replica, ServerWriter source) throws ServerException {
         GtidSet sourceGtids = executedGtids(source);
         await("the replica to receive all transactions", () -> {
             ReplicationStatus status = replica.readStatus();
@@ -908,14 +910,14 @@ abstract class ServerContract {
         });
     }
 
-    private void awaitConnected(ServerGateway replica) throws ServerException {
+    private void awaitConnected(ServerWriter replica) throws ServerException {
         await(
                 "a connection",
                 () -> channel(replica).isReplicating()
                         && !channel(replica).readCoordinates().isEmpty());
     }
 
-    private void awaitRejected(ServerGateway replica) throws ServerException {
+    private void awaitRejected(ServerWriter replica) throws ServerException {
         await("a stopped I/O thread", () -> channel(replica).ioThread() == ThreadState.STOPPED);
         softly.assertThat(channel(replica).ioError().number()).isEqualTo(isMariaDb() ? 1236 : 13114);
         softly.assertThat(channel(replica).sqlThread()).isEqualTo(ThreadState.RUNNING);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The binary log files of a simulated server. {@link #events} lists only GTID events. */
-record SimBinaryLogs(Connection connection) implements BinaryLogs {
+record SimBinaryLogs(Connection connection) implements BinaryLogs.Writer {
 
     @Override
     public List<BinaryLogFile> list() throws ServerException {

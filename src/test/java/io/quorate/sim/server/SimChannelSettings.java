@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * The channel settings of a simulated server. Every server returns the replication credentials, as if
  * {@code ReplicationCredentialsQuery} were configured.
  */
-record SimChannelSettings(Connection connection) implements ChannelSettings {
+record SimChannelSettings(Connection connection) implements ChannelSettings.Writer {
 
     @Override
     public void setDelay(String channel, Duration delay) throws ServerException {

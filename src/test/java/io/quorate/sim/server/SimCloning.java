@@ -14,7 +14,7 @@ import java.util.Optional;
  * donor's data after {@link #CLONE_TIME}, and restarts the server read-only. The clone cannot finish while commits on
  * the donor wait for semi-sync replicas that are not connected.
  */
-public final class SimCloning implements Cloning {
+public final class SimCloning implements Cloning.Writer {
 
     public static final Duration CLONE_TIME = Duration.ofSeconds(8);
 

@@ -8,8 +8,8 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -25,13 +25,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
  * A Quorate node's gateway to a {@link SimServer}. Calls block through the node's
  * {@link io.quorate.base.concurrent.Tasks}.
  */
-public final class SimGateway implements ServerGateway {
+public final class SimGateway implements ServerWriter {
 
     /** Added to the timeout of a call that waits inside the server. */
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(5);
@@ -48,7 +49,15 @@ public final class SimGateway implements ServerGateway {
 
     /** Like {@link #probe}, but returns at once. */
     public Reply<Instance> probeWithoutBlocking() {
-        return connection.readNow(connection.callTimeout, this::probe);
+        return connection.readNow(connection.callTimeout, server -> {
+            try {
+                connection.sweep(/* mayBlock= */ false);
+            } catch (ServerException e) {
+                throw new IllegalStateException("a sweep without round trips cannot fail", e);
+            }
+            connection.recordRead(server, connection.gateways.currentEpoch(), connection.now());
+            return probe(server);
+        });
     }
 
     /** Like {@link #ping}, but returns at once. */
@@ -63,7 +72,22 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public void ping(Duration timeout) throws ServerException {
-        connection.call(timeout, () -> connection.query(server -> true));
+        connection.ping(timeout);
+    }
+
+    @Override
+    public void admit() throws ServerException {
+        connection.run(connection::admit);
+    }
+
+    @Override
+    public OptionalLong sessionId() {
+        return connection.sessionId();
+    }
+
+    @Override
+    public boolean isSettled() throws ServerException {
+        return connection.isSettled();
     }
 
     @Override
@@ -321,32 +345,32 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
-    public BinaryLogs binaryLogs() {
+    public BinaryLogs.Writer binaryLogs() {
         return new SimBinaryLogs(connection);
     }
 
     @Override
-    public TransactionHistory history() {
+    public TransactionHistory.Writer history() {
         return new SimHistory(connection, reconnectCalls);
     }
 
     @Override
-    public ChannelSettings channelSettings() {
+    public ChannelSettings.Writer channelSettings() {
         return new SimChannelSettings(connection);
     }
 
     @Override
-    public Clients clients() {
+    public Clients.Writer clients() {
         return new SimSessions(connection);
     }
 
     @Override
-    public ServerLifecycle lifecycle() {
+    public ServerLifecycle.Writer lifecycle() {
         return new SimLifecycle(connection);
     }
 
     @Override
-    public Cloning cloning() {
+    public Cloning.Writer cloning() {
         return new SimCloning(connection);
     }
 

@@ -4,6 +4,8 @@ import io.quorate.adapters.mysql.CanaryConnection;
 import io.quorate.adapters.mysql.IdentityReader;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TableName;
@@ -13,7 +15,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The gateways of one Quorate node, with the default time limits. Create a new instance when the node restarts. */
 public final class SimGateways implements ServerGateways {
@@ -27,10 +31,31 @@ public final class SimGateways implements ServerGateways {
     /** Lowered values of {@code replica_net_timeout} that this node failed to restore. The next probe restores them. */
     final Map<InstanceKey, ReconnectCalls.LoweredTimeout> unrestoredTimeouts = new HashMap<>();
 
+    private Supplier<OptionalLong> leaderEpoch = OptionalLong::empty;
+    final WriterSessions sessions = new WriterSessions();
+    private long lastEpoch = -1;
+
     SimGateways(SimNetwork network, String node, Tasks tasks) {
         this.network = network;
         this.node = node;
         this.tasks = tasks;
+    }
+
+    /** @param epoch empty while the node does not hold the lease */
+    public void followLeadership(Supplier<OptionalLong> epoch) {
+        leaderEpoch = epoch;
+        sessions.followLeadership(this::currentEpoch);
+    }
+
+    OptionalLong currentEpoch() {
+        OptionalLong epoch = leaderEpoch.get();
+        lastEpoch = epoch.orElse(lastEpoch);
+        return epoch;
+    }
+
+    /** The latest epoch in which this node has called a server as the leader. */
+    long lastEpoch() {
+        return lastEpoch;
     }
 
     @Override
@@ -46,6 +71,18 @@ public final class SimGateways implements ServerGateways {
     @Override
     public SimGateway withTimeout(InstanceKey key, Duration timeout) {
         return new SimGateway(new Connection(this, key, timeout, LIMITS.connect()));
+    }
+
+    @Override
+    public SimGateway forChanges(InstanceKey key, WriteClaim claim) {
+        return forChanges(key, claim, network.statementTimeout());
+    }
+
+    @Override
+    public SimGateway forChanges(InstanceKey key, WriteClaim claim, Duration timeout) {
+        Connection connection = new Connection(this, key, timeout, LIMITS.connect());
+        connection.claim = claim;
+        return new SimGateway(connection);
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The GTID state of a simulated server. */
-record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implements TransactionHistory {
+record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implements TransactionHistory.Writer {
 
     private static final int MAX_PURGED_GTIDS = 1_000_000;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** {@code RESTART} on a simulated server, and what a restart hook does. */
-public final class SimLifecycle implements ServerLifecycle {
+public final class SimLifecycle implements ServerLifecycle.Writer {
 
     public static final Duration RESTART_TIME = Duration.ofSeconds(4);
 

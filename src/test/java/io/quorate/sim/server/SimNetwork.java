@@ -42,6 +42,8 @@ public final class SimNetwork {
     private Consumer<Statement> lateStatementListener = statement -> {};
     private @Nullable Consumer<String> trace;
     private int lastServerId;
+    boolean areSessionsHidden;
+    private @Nullable Duration statementDelay;
 
     private Duration statementTimeout = MySqlSettings.TimeLimits.DEFAULT.operationRead();
 
@@ -198,6 +200,22 @@ public final class SimNetwork {
         statementTimeout = timeout;
     }
 
+    /** Fixes the time for {@link StatementOutcome#DELAY}, which otherwise lies between 0.2 and 50 seconds. */
+    public void setStatementDelay(Duration delay) {
+        statementDelay = delay;
+    }
+
+    long nextStatementDelayNanos() {
+        return statementDelay != null
+                ? statementDelay.toNanos()
+                : Duration.ofMillis(200L << random.nextInt(9)).toNanos();
+    }
+
+    /** Keeps a node from seeing that a call is lost, so that the call fails at its timeout and is not repeated. */
+    public void hideSessions() {
+        areSessionsHidden = true;
+    }
+
     public void onErasure(Erasure.Listener newListener) {
         erasureListener = newListener;
     }
@@ -207,7 +225,7 @@ public final class SimNetwork {
     }
 
     /**
-     * Sets the listener for statements that a hung server executes when it resumes, after the caller has given up. The
+     * Sets the listener for statements that the network has delayed, or that a hung server executes when it resumes. The
      * listener runs just before the statement takes effect, on any task, and must neither block nor throw.
      */
     public void onLateStatement(Consumer<Statement> newListener) {

@@ -13,8 +13,10 @@ import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -56,6 +58,10 @@ public final class SimServer {
     final ServerView view;
     /** The connections that have a disconnect listener. */
     final Set<Connection> disconnectWatchers = new LinkedHashSet<>();
+
+    final LeaderReads leaderReads = new LeaderReads();
+    final Map<Long, ServerSession> sessions = new HashMap<>();
+    long lastSessionId;
 
     private final InstanceKey key;
     private final Flavor flavor;
@@ -677,7 +683,7 @@ public final class SimServer {
         return network.latency(serverId);
     }
 
-    int incarnation() {
+    public int incarnation() {
         return incarnation;
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.sim.server;
 
 import io.quorate.adapters.mysql.Clients;
+import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The client sessions of a simulated server. They hold no table locks and run no long transactions. */
-record SimSessions(Connection connection) implements Clients {
+record SimSessions(Connection connection) implements Clients.Writer {
 
     @Override
     public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
@@ -79,5 +80,11 @@ record SimSessions(Connection connection) implements Clients {
             return Optional.of(Blockage.SEMI_SYNC_WAIT);
         }
         return server.hasBackupLock ? Optional.of(Blockage.BACKUP_LOCK) : Optional.empty();
+    }
+
+    @Override
+    public Optional<SessionActivity> activityOf(long sessionId) throws ServerException {
+        return connection.read(server -> Optional.of(ServerSession.activityOf(server, sessionId))
+                .filter(activity -> !server.network.areSessionsHidden));
     }
 }

@@ -1,13 +1,23 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.WriteClaim;
+
 /**
  * A statement that changes a server.
  *
  * @param node the Quorate node that sent the statement
  * @param sentAtNanos when the node sent the statement: normally one round trip before it arrives, but much earlier if
  *     the server hung or the link was cut
+ * @param isOvertaken whether a later leader has read the server, or any leader has since the sender gave up
  */
-public record Statement(String node, SimServer server, Kind kind, String text, long sentAtNanos) {
+public record Statement(
+        String node,
+        WriteClaim claim,
+        SimServer server,
+        Kind kind,
+        String text,
+        long sentAtNanos,
+        boolean isOvertaken) {
 
     public enum Kind {
         MAKE_WRITABLE,

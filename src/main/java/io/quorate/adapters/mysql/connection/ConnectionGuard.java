@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class ConnectionGuard {
     private volatile @Nullable PendingIo pendingIo;
 
     private volatile boolean isCancelled;
-    private @Nullable ServerConnection connection;
+    private volatile @Nullable ServerConnection connection;
 
     /** @param lifetime the maximum age of a connection; zero for no limit */
     public ConnectionGuard(
@@ -127,6 +128,12 @@ public final class ConnectionGuard {
         }
     }
 
+    /** Empty while there is no connection. */
+    public OptionalLong sessionId() {
+        ServerConnection openConnection = connection;
+        return openConnection == null ? OptionalLong.empty() : OptionalLong.of(openConnection.id());
+    }
+
     /** How long the current call has been waiting for the server; empty if no call is running. */
     public Optional<Duration> replyWaitTime() {
         PendingIo currentIo = pendingIo;
@@ -168,7 +175,7 @@ public final class ConnectionGuard {
                 if (isBroken && openConnection.hasSentChange()) {
                     throw e.withUnconfirmedChange();
                 }
-                if (!isBroken || !isReused) {
+                if (!isBroken || !isReused || e.isNotAdmitted()) {
                     throw e;
                 }
             }

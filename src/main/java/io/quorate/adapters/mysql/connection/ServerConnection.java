@@ -3,11 +3,13 @@ package io.quorate.adapters.mysql.connection;
 import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.quorate.adapters.connector.SessionSetup;
+import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.binlog.BinlogDump;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SessionRunner;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import java.io.IOException;
 import java.net.SocketException;
@@ -15,7 +17,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One open connection. Used by one thread at a time, except for {@link #abort()}.
@@ -35,6 +40,11 @@ public final class ServerConnection implements Session {
 
     private static final Duration IDLE_PING_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Admits a session before its first change. */
+    public interface Admitter {
+        WriterSessions.Admission admit(SessionCommands session) throws SQLException;
+    }
+
     private final Connection connection;
 
     private final SocketTransport transport;
@@ -49,6 +59,8 @@ public final class ServerConnection implements Session {
     private long lastReplyAt = System.nanoTime();
     private boolean tracksChanges;
     private boolean hasSentChange;
+    private @Nullable Admitter admitter;
+    private volatile WriterSessions.@Nullable Admission admission;
     private Duration readTimeout = Duration.ZERO;
     private Duration roundTrip = MAX_ROUND_TRIP;
 
@@ -113,6 +125,38 @@ public final class ServerConnection implements Session {
         }
     }
 
+    @Override
+    public long id() {
+        return connectionId;
+    }
+
+    public void requireAdmissionBy(Admitter newAdmitter) {
+        admitter = newAdmitter;
+    }
+
+    /** Does nothing if the session is admitted already, or needs no admission. */
+    public void admit() throws SQLException {
+        Admitter required = admitter;
+        if (required != null && admission == null) {
+            admission = untracked(session -> required.admit(new SessionCommands(session)));
+        }
+    }
+
+    /** Runs statements that need no admission and may be sent twice, such as those of a sweep. */
+    public <T> T untracked(SessionRunner.SessionCallback<T> statements) throws SQLException {
+        boolean wasTracking = tracksChanges;
+        tracksChanges = false;
+        try {
+            return statements.run(this);
+        } finally {
+            tracksChanges = wasTracking;
+        }
+    }
+
+    private void withAdmission(Consumer<WriterSessions.Admission> action) {
+        Optional.ofNullable(admission).ifPresent(action);
+    }
+
     void setReadTimeout(Duration timeout) {
         readTimeout = timeout;
     }
@@ -162,7 +206,7 @@ public final class ServerConnection implements Session {
     }
 
     PendingIo pendingIo() {
-        return new PendingIo(transport::abort, transport::replyWaitTime);
+        return new PendingIo(this::abort, transport::replyWaitTime);
     }
 
     @Override
@@ -221,9 +265,13 @@ public final class ServerConnection implements Session {
         if (isObserveOnly) {
             ReadOnlySql.require(statements);
         }
-        if (tracksChanges && !hasSentChange && !statements.stream().allMatch(ReadOnlySql::allows)) {
-            requireAlive();
+        if (tracksChanges && !statements.stream().allMatch(ReadOnlySql::allows)) {
+            if (!hasSentChange) {
+                requireAlive();
+                admit();
+            }
             hasSentChange = true;
+            withAdmission(session -> session.setChanging(true));
         }
         long startedAt = System.nanoTime();
         try {
@@ -236,6 +284,8 @@ public final class ServerConnection implements Session {
                 abandonedStatements.add(connectionId, statements);
             }
             throw e;
+        } finally {
+            withAdmission(session -> session.setChanging(false));
         }
     }
 
@@ -250,11 +300,13 @@ public final class ServerConnection implements Session {
 
     /** Closes the socket at once, from any thread. A thread that is waiting on it gets an error. */
     void abort() {
+        withAdmission(WriterSessions.Admission::abandon);
         transport.abort();
     }
 
     /** Sends {@code COM_QUIT} first, so that the server does not log an aborted connection. */
     public void close() {
+        withAdmission(WriterSessions.Admission::release);
         try {
             connection.close();
         } catch (SQLException e) {

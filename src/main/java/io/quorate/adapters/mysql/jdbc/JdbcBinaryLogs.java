@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-final class JdbcBinaryLogs implements BinaryLogs {
+final class JdbcBinaryLogs implements BinaryLogs.Writer {
 
     /** {@code ER_NO_BINARY_LOGGING}. */
     private static final int NO_BINARY_LOGGING = 1381;

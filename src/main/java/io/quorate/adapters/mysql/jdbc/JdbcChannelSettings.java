@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-final class JdbcChannelSettings implements ChannelSettings {
+final class JdbcChannelSettings implements ChannelSettings.Writer {
 
     private static final String STORED_CREDENTIALS = "SELECT user_name, user_password FROM mysql.slave_master_info"
             + " WHERE user_name <> '' ORDER BY channel_name <> ";

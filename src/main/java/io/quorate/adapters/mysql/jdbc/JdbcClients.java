@@ -2,6 +2,8 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.ServerCapabilities;
+import io.quorate.adapters.mysql.SessionActivity;
+import io.quorate.adapters.mysql.connection.SessionCommands;
 import io.quorate.adapters.mysql.probe.BlockageReader;
 import io.quorate.adapters.mysql.probe.ReplicaFinder;
 import io.quorate.adapters.mysql.sql.Row;
@@ -22,9 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
-final class JdbcClients implements Clients {
+final class JdbcClients implements Clients.Writer {
 
     /** InnoDB reports {@code trx_started} in the system's time zone, regardless of the session's time zone. */
     private static final String SYSTEM_NOW = "CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM')";
@@ -288,5 +291,11 @@ final class JdbcClients implements Clients {
             case 1044, 1142, 1143, 1227 -> true;
             default -> false;
         };
+    }
+
+    @Override
+    public Optional<SessionActivity> activityOf(long sessionId) throws ServerException {
+        return calls.call(session -> Optional.ofNullable(
+                new SessionCommands(session).readActivities(Set.of(sessionId)).get(sessionId)));
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-final class JdbcCloning implements Cloning {
+final class JdbcCloning implements Cloning.Writer {
 
     /**
      * {@code Restart server failed (mysqld is not managed by supervisor process)}: the clone is complete, and the

@@ -10,13 +10,16 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.UserQuery;
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.connection.ConnectionGuard;
 import io.quorate.adapters.mysql.connection.ServerConnection;
+import io.quorate.adapters.mysql.connection.SessionCommands;
 import io.quorate.adapters.mysql.probe.BlockageReader;
 import io.quorate.adapters.mysql.probe.InstanceReader;
 import io.quorate.adapters.mysql.probe.ProbeRows;
@@ -42,12 +45,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Implements {@link ServerGateway} with MySQL Connector/J, for all flavors. */
-final class JdbcServerGateway implements ServerGateway {
+/** Implements {@link ServerWriter} with MySQL Connector/J, for all flavors. */
+final class JdbcServerGateway implements ServerWriter {
 
     /** Added to the timeout of a call that waits inside the server. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
@@ -59,6 +63,8 @@ final class JdbcServerGateway implements ServerGateway {
     private static final Duration PING_GRACE_PERIOD = Duration.ofSeconds(30);
 
     private final ConnectionGuard guard;
+    private final WriterSessions sessions;
+    private final Optional<WriteClaim> claim;
     private final Supplier<MySqlSettings> settingsSupplier;
     private MySqlSettings settings;
     private final KnownPeers peers;
@@ -70,20 +76,23 @@ final class JdbcServerGateway implements ServerGateway {
     private InstanceReader reader;
     private final ReplicationCommands commands;
     private final NetTimeoutOverride netTimeoutOverride;
-    private final BinaryLogs binaryLogs;
-    private final TransactionHistory history;
-    private final ChannelSettings channelSettings;
-    private final Clients clients;
-    private final Cloning cloning;
+    private final BinaryLogs.Writer binaryLogs;
+    private final TransactionHistory.Writer history;
+    private final ChannelSettings.Writer channelSettings;
+    private final Clients.Writer clients;
+    private final Cloning.Writer cloning;
     private volatile BooleanSupplier areVariableNamesOutdated = () -> false;
 
     /**
+     * @param claim empty if sessions need no admission
      * @param accounts used to log in to a clone donor
      * @param settingsSupplier read again before each probe
      * @param limitsSelector selects the timeouts of this gateway
      */
     JdbcServerGateway(
             ConnectionGuard guard,
+            WriterSessions sessions,
+            Optional<WriteClaim> claim,
             Supplier<MySqlSettings> settingsSupplier,
             Accounts accounts,
             KnownPeers peers,
@@ -93,6 +102,8 @@ final class JdbcServerGateway implements ServerGateway {
             Function<MySqlSettings.TimeLimits, Limits> limitsSelector) {
         this.netTimeoutOverride = netTimeoutOverride;
         this.guard = guard;
+        this.sessions = sessions;
+        this.claim = claim;
         this.settingsSupplier = settingsSupplier;
         this.settings = settingsSupplier.get();
         this.peers = peers;
@@ -134,7 +145,32 @@ final class JdbcServerGateway implements ServerGateway {
                     public Duration gracePeriod() {
                         return PING_GRACE_PERIOD;
                     }
+
+                    @Override
+                    void prepare(ServerConnection connection) {}
                 });
+    }
+
+    @Override
+    public void admit() throws ServerException {
+        call(callTimeout, connection -> {
+            connection.admit();
+            return true;
+        });
+    }
+
+    @Override
+    public OptionalLong sessionId() {
+        return guard.sessionId();
+    }
+
+    @Override
+    public boolean isSettled() throws ServerException {
+        return call(callTimeout, this::sweep);
+    }
+
+    private boolean sweep(ServerConnection connection) throws SQLException {
+        return connection.untracked(session -> sessions.sweep(key(), new SessionCommands(session)));
     }
 
     @Override
@@ -409,32 +445,32 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
-    public BinaryLogs binaryLogs() {
+    public BinaryLogs.Writer binaryLogs() {
         return binaryLogs;
     }
 
     @Override
-    public TransactionHistory history() {
+    public TransactionHistory.Writer history() {
         return history;
     }
 
     @Override
-    public ChannelSettings channelSettings() {
+    public ChannelSettings.Writer channelSettings() {
         return channelSettings;
     }
 
     @Override
-    public Clients clients() {
+    public Clients.Writer clients() {
         return clients;
     }
 
     @Override
-    public ServerLifecycle lifecycle() {
+    public ServerLifecycle.Writer lifecycle() {
         return new JdbcServerLifecycle(new TimedCalls());
     }
 
     @Override
-    public Cloning cloning() {
+    public Cloning.Writer cloning() {
         return cloning;
     }
 
@@ -472,9 +508,15 @@ final class JdbcServerGateway implements ServerGateway {
             this.body = body;
         }
 
+        void prepare(ServerConnection connection) throws SQLException {
+            claim.ifPresent(held -> connection.requireAdmissionBy(session -> sessions.admit(key(), held, session)));
+            var unused = sweep(connection);
+        }
+
         @Override
         public T run(ServerConnection connection, CallDeadline deadline) throws SQLException, ServerException {
             knownProcess.onCallStarted();
+            prepare(connection);
             T result = body.run(connection, deadline);
             knownProcess.onCallSucceeded();
             return result;

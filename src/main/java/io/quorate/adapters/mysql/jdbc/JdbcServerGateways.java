@@ -6,8 +6,11 @@ import io.quorate.adapters.mysql.IdentityReader;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.WriteProbeConnection;
 import io.quorate.adapters.mysql.WriteProbeTable;
+import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.connection.ConnectionFactory;
 import io.quorate.adapters.mysql.connection.ConnectionGuard;
 import io.quorate.adapters.mysql.connection.TlsContext;
@@ -31,6 +34,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -54,6 +58,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final RegisteredNames registeredNames;
     private final ConnectionFactory factory;
     private final Watchdog watchdog = new Watchdog();
+    private final WriterSessions sessions = new WriterSessions();
     private final Map<InstanceKey, NetTimeoutOverride.TimeoutChange> unrestoredNetTimeouts = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
     private final Set<InstanceKey> serversWithOutdatedVariableNames = ConcurrentHashMap.newKeySet();
@@ -89,6 +94,11 @@ public final class JdbcServerGateways implements ServerGateways {
         resolver.configure(newSettings.nameResolution());
     }
 
+    /** See {@link WriterSessions#followLeadership}. */
+    public void followLeadership(Supplier<OptionalLong> epoch) {
+        sessions.followLeadership(epoch);
+    }
+
     public HostnameResolver resolver() {
         return resolver;
     }
@@ -116,8 +126,8 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        JdbcServerGateway gateway =
-                gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
+        JdbcServerGateway gateway = gateway(
+                key, Optional.empty(), () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
         gateway.rereadVariableNamesIf(() -> serversWithOutdatedVariableNames.remove(key));
         return gateway;
     }
@@ -129,14 +139,31 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
+        return forOperations(key, Optional.empty());
+    }
+
+    private ServerWriter forOperations(InstanceKey key, Optional<WriteClaim> claim) {
         MySqlSettings settingsSnapshot = settings;
         return gateway(
-                key, () -> settingsSnapshot, limits -> new Limits(limits.operationRead(), limits.operationRead()));
+                key,
+                claim,
+                () -> settingsSnapshot,
+                limits -> new Limits(limits.operationRead(), limits.operationRead()));
+    }
+
+    @Override
+    public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
+        return forOperations(key, Optional.of(claim));
+    }
+
+    @Override
+    public ServerWriter forChanges(InstanceKey key, WriteClaim claim, Duration timeout) {
+        return gateway(key, Optional.of(claim), () -> settings, limits -> new Limits(timeout, timeout));
     }
 
     @Override
     public ServerGateway withTimeout(InstanceKey key, Duration timeout) {
-        return gateway(key, () -> settings, limits -> new Limits(timeout, timeout));
+        return gateway(key, Optional.empty(), () -> settings, limits -> new Limits(timeout, timeout));
     }
 
     /** Creates a connection for write probes, which connects on first use. */
@@ -204,6 +231,7 @@ public final class JdbcServerGateways implements ServerGateways {
 
     private JdbcServerGateway gateway(
             InstanceKey key,
+            Optional<WriteClaim> claim,
             Supplier<MySqlSettings> settingsSupplier,
             Function<MySqlSettings.TimeLimits, Limits> limits) {
         ConnectionGuard guard = new ConnectionGuard(
@@ -214,6 +242,8 @@ public final class JdbcServerGateways implements ServerGateways {
                 settings.limits().connectionLifetime());
         return new JdbcServerGateway(
                 guard,
+                sessions,
+                claim.filter(WriteClaim::needsAdmission),
                 settingsSupplier,
                 accounts,
                 peers,

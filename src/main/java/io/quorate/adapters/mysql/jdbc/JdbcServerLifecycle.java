@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-final class JdbcServerLifecycle implements ServerLifecycle {
+final class JdbcServerLifecycle implements ServerLifecycle.Writer {
 
     private static final String NOW = "SELECT UNIX_TIMESTAMP() AS now";
     private static final String UPTIME = "SHOW GLOBAL STATUS LIKE 'Uptime'";

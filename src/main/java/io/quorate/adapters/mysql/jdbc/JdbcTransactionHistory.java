@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-public final class JdbcTransactionHistory implements TransactionHistory {
+public final class JdbcTransactionHistory implements TransactionHistory.Writer {
 
     /** Finds the GTID in an error message such as "Worker 1 failed executing transaction '…:5' at source log …". */
     private static final Pattern GTID_IN_ERROR_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");

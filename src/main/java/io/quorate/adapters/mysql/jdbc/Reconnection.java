@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.model.ReplicationChannel;
@@ -60,7 +61,7 @@ final class Reconnection {
     }
 
     /**
-     * Implements {@link ServerGateway#startReplicationWithShortTimeout}. Does not wait until the I/O thread has
+     * Implements {@link ServerWriter#startReplicationWithShortTimeout}. Does not wait until the I/O thread has
      * connected.
      */
     void startWithShortTimeout(ServerConnection connection) throws SQLException {

@@ -50,7 +50,7 @@ final class ScheduledEventCommands {
         return !version.isMariaDb() && version.isAtLeast(8, 2, 0) ? "DISABLE ON REPLICA" : "DISABLE ON SLAVE";
     }
 
-    /** See {@link io.quorate.adapters.mysql.ServerGateway#enableEvents}. */
+    /** See {@link io.quorate.adapters.mysql.ServerWriter#enableEvents}. */
     boolean enable(List<Name> names) throws SQLException {
         Set<Name> wantedNames = Set.copyOf(names);
         List<Row> allEvents = session.query(EVENTS_QUERY);
@@ -73,7 +73,7 @@ final class ScheduledEventCommands {
         return true;
     }
 
-    /** See {@link io.quorate.adapters.mysql.ServerGateway#disableEvents}. */
+    /** See {@link io.quorate.adapters.mysql.ServerWriter#disableEvents}. */
     boolean disable(List<Name> names) throws SQLException {
         List<Row> events =
                 filterEvents(session.query(EVENTS_QUERY), /* isEnabled= */ true, Set.copyOf(names)::contains);

@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.SqlText;
@@ -51,7 +52,7 @@ public final class Statements {
         return dialect.start(channel, threads);
     }
 
-    /** The statements of {@link ServerGateway#startReplicationWithShortTimeout}. */
+    /** The statements of {@link ServerWriter#startReplicationWithShortTimeout}. */
     public List<String> startWithShortTimeout(String channel) {
         return List.of(
                 NetTimeoutOverride.assignment(Integer.toString(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)),

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.Row;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * error 1236 and sends no event.
  */
 record TrialChannel(
-        ServerGateway server, SessionRunner calls, ReplicationCommands commands, NetTimeoutOverride netTimeout) {
+        ServerWriter server, SessionRunner calls, ReplicationCommands commands, NetTimeoutOverride netTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(TrialChannel.class);
     private static final String CHANNEL_NAME = ChannelSettings.TRIAL_CHANNEL;
 

@@ -44,4 +44,9 @@ public final class ServerException extends Exception {
     public boolean isChangeUnconfirmed() {
         return isChangeUnconfirmed;
     }
+
+    /** Whether a writer sent no change, because its new session was refused. */
+    public boolean isNotAdmitted() {
+        return SqlErrors.isNotAdmitted(getCause());
+    }
 }

@@ -8,6 +8,11 @@ import java.util.function.Predicate;
 /** Runs statements on an open connection. */
 public interface Session {
 
+    /** The connection ID of the handshake; 0 if there is none. */
+    default long id() {
+        return 0;
+    }
+
     /** Runs one statement in one round trip, and returns its first result set. */
     List<Row> query(String sql) throws SQLException;
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies failures by exception type and error number, because messages differ between versions and languages. */
 public final class SqlErrors {
@@ -39,8 +40,18 @@ public final class SqlErrors {
     private static final int BLOCKED = -2;
 
     private static final int NOT_SENT = -3;
+    private static final int NOT_ADMITTED = -4;
 
     private SqlErrors() {}
+
+    /** The error for a change whose session was refused. The connection must be closed. */
+    public static SQLException notAdmitted(String reason) {
+        return new SQLException("nothing was sent: " + reason, "08004", NOT_ADMITTED);
+    }
+
+    static boolean isNotAdmitted(@Nullable Throwable error) {
+        return error instanceof SQLException sql && sql.getErrorCode() == NOT_ADMITTED;
+    }
 
     /** The error for a statement that this node is not allowed to send. The connection stays usable. */
     public static SQLException notSent(String reason) {
@@ -97,7 +108,7 @@ public final class SqlErrors {
         if (errorNumber == BLOCKED) {
             return new ServerException(new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true), 0, error);
         }
-        if (errorNumber == NOT_SENT) {
+        if (errorNumber == NOT_SENT || errorNumber == NOT_ADMITTED) {
             return new ServerException(
                     new ProbeFailure(Kind.SERVER_ERROR, key + ": " + error.getMessage(), isPartial), 0, error);
         }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -7,8 +8,8 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -66,11 +67,12 @@ final class DurabilityAction {
     private final ForcedReconnects reconnects;
     private final DurabilitySchedule schedule;
     private final LeaderLease lease;
-    private final ServerConnections connections;
+    private final ServerWriters writers;
     private final InstanceKey primary;
     private final Instant startedAt;
     private final Set<InstanceKey> changedServers = new TreeSet<>();
-    private SemiSyncCluster cluster;
+    private volatile SemiSyncCluster cluster;
+    private volatile Optional<InstanceKey> serverBeingChanged = Optional.empty();
 
     DurabilityAction(
             RecoveryServices services,
@@ -83,7 +85,8 @@ final class DurabilityAction {
         this.schedule = schedule;
         this.lease = lease;
         this.cluster = cluster;
-        this.connections = new ServerConnections(services.gateways());
+        this.writers = services.writers(
+                WriteClaim.Kind.REPAIR, AUDIT_TYPE, lease, () -> serverBeingChanged.flatMap(this::obstacle));
         this.primary = cluster.primary().key();
         this.startedAt = services.tasks().instant();
     }
@@ -96,7 +99,7 @@ final class DurabilityAction {
         if (nextStep(Optional.empty()).isEmpty() || !schedule.tryStart(primary, canWait, startedAt)) {
             return;
         }
-        try (connections) {
+        try (writers) {
             converge(probeNow);
         } finally {
             schedule.end(primary, services.tasks().instant());
@@ -157,7 +160,7 @@ final class DurabilityAction {
 
     /** Returns whether the primary is still reachable, and still the primary. */
     private boolean probe() {
-        TopologyProbe probe = new TopologyProbe(connections, services.tasks(), REPLY_TIMEOUT);
+        TopologyProbe probe = new TopologyProbe(writers.readers(), services.tasks(), REPLY_TIMEOUT);
         List<InstanceKey> replicas = cluster.topology().members().stream()
                 .filter(server -> server.isLastCheckValid() && !server.key().equals(primary))
                 .map(Member::key)
@@ -200,7 +203,8 @@ final class DurabilityAction {
     private boolean execute(List<Step> steps, Consumer<String> onFailure) {
         InstanceKey server = steps.get(0).key();
         changedServers.add(server);
-        PlanReport report = new PlanExecutor(connections, services.tasks())
+        serverBeingChanged = Optional.of(server);
+        PlanReport report = new PlanExecutor(writers, services.tasks())
                 .run(
                         Plan.of(Stage.of(
                                 "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),
@@ -239,8 +243,7 @@ final class DurabilityAction {
         }
         try {
             if (change.channelToReconnect().isPresent()) {
-                connections
-                        .to(server)
+                writers.to(server)
                         .requireRestartable(change.channelToReconnect().get().name());
             }
         } catch (ServerException e) {

@@ -1,6 +1,8 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
@@ -130,16 +132,11 @@ final class FenceAction {
             return;
         }
         try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
-                ServerGateway gateway = services.gateways().withTimeout(key, READ_ONLY_TIMEOUT)) {
+                ServerWriter gateway = newWriter()) {
             if (!isRepairStillValid()) {
                 return;
             }
-            ForcedReadOnly.set(
-                    gateway,
-                    services.gateways().forOperations(key),
-                    /* superReadOnly= */ true,
-                    READ_ONLY_TIMEOUT,
-                    services.tasks());
+            ForcedReadOnly.set(gateway, newWriter(), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
             disableEvents(gateway, server);
         }
         if (!status.isUnresolved()) {
@@ -159,7 +156,7 @@ final class FenceAction {
      * Disables the fenced server's scheduled events. A failure is only logged, because it must not keep the fence from
      * being recorded.
      */
-    private void disableEvents(ServerGateway gateway, Instance server) {
+    private void disableEvents(ServerWriter gateway, Instance server) {
         List<ScheduledEvents.Name> events = EventHandover.eventsToDisableWhenFenced(server);
         if (events.isEmpty() || !policy().promotion().movesScheduledEvents()) {
             return;
@@ -180,7 +177,7 @@ final class FenceAction {
 
     private void recordRejoin(InstanceKey source) throws ServerException {
         if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
-            try (ServerGateway gateway = services.gateways().forOperations(key)) {
+            try (ServerWriter gateway = newWriter()) {
                 gateway.clients().setOfflineMode(false);
             }
         }
@@ -223,6 +220,16 @@ final class FenceAction {
 
     private RecoveryPolicy policy() {
         return services.policies().of(status.primary().toString()).recovery();
+    }
+
+    private ServerWriter newWriter() {
+        WriteClaim.Check isCurrent =
+                () -> isRepairStillValid() ? Optional.empty() : Optional.of("its status has changed");
+        return services.gateways()
+                .forChanges(
+                        key,
+                        new WriteClaim(WriteClaim.Kind.FENCE, status.recoveryUid(), lease, isCurrent),
+                        READ_ONLY_TIMEOUT);
     }
 
     private boolean isRepairStillValid() {

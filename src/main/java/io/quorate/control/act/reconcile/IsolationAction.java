@@ -1,11 +1,14 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
@@ -68,7 +71,9 @@ final class IsolationAction {
                 IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
                         .flatMap(other -> probe(other).stream())
                         .toList();
-        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
+        WriteClaim claim = new WriteClaim(
+                WriteClaim.Kind.OPERATION, IsolationFence.TAG, lease, ClaimGuard.unlessRecovering(services.log(), key));
+        try (ServerWriter gateway = services.gateways().forChanges(key, claim, REPLY_TIMEOUT)) {
             // Check first, because taking the lock costs a commit and most checks end with waiting.
             Verdict verdict = probeAndDecide(gateway, otherServers);
             if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
@@ -108,7 +113,7 @@ final class IsolationAction {
         return verdict;
     }
 
-    private boolean makeWritable(ServerGateway gateway, long lockId) throws ServerException {
+    private boolean makeWritable(ServerWriter gateway, long lockId) throws ServerException {
         if (repair.fence().hadSemiSync()) {
             if (!mayChangeServer(lockId)) {
                 return false;

@@ -1,10 +1,13 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
@@ -137,7 +140,12 @@ final class RepairActions {
      * since. After a failure the tag is kept for the next attempt.
      */
     private void restoreNetTimeout(InstanceKey replica, LeaderLease lease) {
-        try (ServerGateway gateway = services.gateways().forOperations(replica)) {
+        try (ServerWriters writers = services.writers(
+                WriteClaim.Kind.REPAIR,
+                OriginalNetTimeout.TAG,
+                lease,
+                ClaimGuard.unlessRecovering(services.log(), replica))) {
+            ServerWriter gateway = writers.to(replica);
             // Connect before checking the tag, the lease and the claims. Connecting can take seconds, in which any of
             // them can change.
             gateway.readStatus();

@@ -3,12 +3,16 @@ package io.quorate.control.act.reconcile;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.reconcile.plan.RepointRules;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
@@ -64,12 +68,14 @@ final class ReplicaReconnect {
     }
 
     private final ServerGateways gateways;
-    private final ServerGateway replica;
+    private final ServerWriters writers;
+    private final InstanceKey key;
     private final ReplicationChannel channel;
     private final Supplier<Permission> permission;
     private final ReplicatedLog log;
     private final Tasks tasks;
     private volatile boolean isUnfinished;
+    private volatile boolean isSwitchingThread;
 
     ReplicaReconnect(
             ServerGateways gateways,
@@ -81,9 +87,23 @@ final class ReplicaReconnect {
         this.gateways = gateways;
         this.log = log;
         this.tasks = tasks;
-        this.replica = gateways.forOperations(replica);
+        this.writers = new ServerWriters(
+                gateways,
+                tasks,
+                new WriteClaim(
+                        WriteClaim.Kind.RECONNECT,
+                        ReconnectIntent.TAG,
+                        LeaderLease.inAnyEpoch(log),
+                        () -> isSwitchingThread && permission.get() != Permission.GRANTED
+                                ? Optional.of("its source is being replaced")
+                                : Optional.empty()));
+        this.key = replica;
         this.channel = channel;
         this.permission = permission;
+    }
+
+    private ServerWriter replica() {
+        return writers.to(key);
     }
 
     InstanceKey source() {
@@ -99,33 +119,44 @@ final class ReplicaReconnect {
     }
 
     ForcedReconnect.Result run() {
-        try (replica) {
+        try {
             ForcedReconnect.Result result = attempt();
             // Only the leader deletes the reconnect tag. On any other node, the tag may belong to a reconnect that the
             // leader is running.
             if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
-                commit(new MetadataChange.DeleteTag(replica.key(), ReconnectIntent.TAG));
+                commit(new MetadataChange.DeleteTag(key, ReconnectIntent.TAG));
             }
             return result;
         } catch (ServerException e) {
-            LOG.warn("Forced reconnect of {} to {} failed: {}", replica.key(), source(), e.getMessage());
+            LOG.warn("Forced reconnect of {} to {} failed: {}", key, source(), e.getMessage());
+            if (e.isNotAdmitted() && !log.leadership().isLeader()) {
+                // The leader finds the tag, and finishes the reconnect.
+                isUnfinished = false;
+            }
             return ForcedReconnect.Result.INCONCLUSIVE;
+        } finally {
+            isSwitchingThread = false;
+            // An unfinished reconnect keeps its session, because a node without the lease gets no other.
+            if (!isUnfinished) {
+                writers.close();
+            }
         }
     }
 
     private ForcedReconnect.Result attempt() throws ServerException {
-        replica.restoreNetTimeout();
+        replica().restoreNetTimeout();
         Optional<ReconnectIntent> interruptedIntent = storedIntent();
         // The other process's STOP REPLICA outlives that process. If it ends between these reads, the channel shows
         // that.
         boolean isStopPending = interruptedIntent.isPresent()
                 && !isUnfinished
-                && replica.clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
+                && replica().clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
         Optional<ReplicationChannel> channelBefore = readChannel();
         if (interruptedIntent.isPresent() && !isUnfinished) {
-            replica.restoreNetTimeout(
-                    CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
+            replica()
+                    .restoreNetTimeout(
+                            CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
             isUnfinished = interruptedIntent.get().source().equals(source())
                     && channelBefore
                             .filter(currentChannel ->
@@ -158,9 +189,10 @@ final class ReplicaReconnect {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (!isUnfinished) {
-            replica.requireRestartable(channel.name());
+            replica().requireRestartable(channel.name());
         }
-        if (!isUnfinished && !storeIntent(new ReconnectIntent(source(), replica.netTimeout()))) {
+        if (!isUnfinished
+                && !storeIntent(new ReconnectIntent(source(), replica().netTimeout()))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (!isUnfinished && !log.leadership().isLeader()) {
@@ -168,9 +200,10 @@ final class ReplicaReconnect {
         }
         boolean logsInWhileStopping = !isUnfinished && logsInWhileStopping(channelBefore.get());
         long stopStartedAt = tasks.nanoTime();
+        isSwitchingThread = true;
         stopIoThread();
         if (logsInWhileStopping && isLoginTimeout(Duration.ofNanos(tasks.nanoTime() - stopStartedAt))) {
-            LOG.info("{} got no answer from its source while its I/O thread stopped", replica.key());
+            LOG.info("{} got no answer from its source while its I/O thread stopped", key);
             return ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING;
         }
         // Check again: stopping the thread can take a minute, in which a recovery may have started.
@@ -181,7 +214,7 @@ final class ReplicaReconnect {
                 && readChannel().filter(ReplicationChannel::wouldPurgeRelayLogs).isPresent()) {
             LOG.warn(
                     "The I/O thread of {} stays stopped: its SQL thread has stopped too, so starting replication would discard its relay logs",
-                    replica.key());
+                    key);
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
@@ -190,7 +223,7 @@ final class ReplicaReconnect {
 
     private ForcedReconnect.Result startIoThread() throws ServerException {
         AtomicBoolean isPermitted = new AtomicBoolean(true);
-        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_TIMEOUT, () -> {
+        boolean isConnected = replica().reconnectReplication(channel.name(), CONNECT_TIMEOUT, () -> {
             isPermitted.set(permission.get() == Permission.GRANTED);
             return isPermitted.get();
         });
@@ -198,7 +231,7 @@ final class ReplicaReconnect {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         isUnfinished = false;
-        LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
+        LOG.info("{} {} its source", key, isConnected ? "reconnected to" : "could not connect to");
         return isConnected
                 ? ForcedReconnect.Result.CONNECTED
                 : readChannel()
@@ -207,14 +240,14 @@ final class ReplicaReconnect {
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
     }
 
-    /** Whether this is a connected MariaDB replica that has {@link ServerGateway#limitSemiSyncStopWait} applied. */
+    /** Whether this is a connected MariaDB replica that has {@link ServerWriter#limitSemiSyncStopWait} applied. */
     private boolean logsInWhileStopping(ReplicationChannel currentChannel) {
         return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
                 && currentChannel.ioThread().isRunning()
                 && ServerFacts.tag(log.state(), source(), Acknowledgers.TAG)
                         .flatMap(Acknowledgers::parse)
                         .filter(record ->
-                                record.isGuaranteed() && record.servers().contains(replica.key()))
+                                record.isGuaranteed() && record.servers().contains(key))
                         .isPresent();
     }
 
@@ -229,7 +262,7 @@ final class ReplicaReconnect {
                 && log.state()
                         .recoveries()
                         .serverStatuses()
-                        .of(replica.key())
+                        .of(key)
                         .filter(RepointRules::isPending)
                         .isPresent();
     }
@@ -241,15 +274,15 @@ final class ReplicaReconnect {
     private boolean mustNotRestartIoThread(ReplicationChannel currentChannel) {
         boolean isStoppedByOperator = currentChannel.ioThread() == ThreadState.STOPPED
                 && !IoThreadStopReason.of(currentChannel).mayBeRestarted();
-        return isStoppedByOperator || gateways.isHostNameUnresolved(replica.key());
+        return isStoppedByOperator || gateways.isHostNameUnresolved(key);
     }
 
     private void stopIoThread() throws ServerException {
         try {
-            replica.stopReplication(channel.name(), ReplicationThreads.IO);
+            replica().stopReplication(channel.name(), ReplicationThreads.IO);
             isUnfinished = true;
         } catch (ServerException e) {
-            if (e.failure().isUnreachable()) {
+            if (e.failure().isUnreachable() || e.isChangeUnconfirmed()) {
                 // The statement may still take effect.
                 isUnfinished = true;
             }
@@ -258,17 +291,18 @@ final class ReplicaReconnect {
     }
 
     private Optional<ReplicationChannel> readChannel() throws ServerException {
-        return replica.readStatus()
+        return replica()
+                .readStatus()
                 .channel(channel.name())
                 .filter(currentChannel -> currentChannel.source().equals(source()));
     }
 
     private Optional<ReconnectIntent> storedIntent() {
-        return ReconnectIntent.of(log.state(), replica.key());
+        return ReconnectIntent.of(log.state(), key);
     }
 
     private boolean storeIntent(ReconnectIntent intent) {
-        return commit(new MetadataChange.PutTag(replica.key(), ReconnectIntent.TAG, intent.text()));
+        return commit(new MetadataChange.PutTag(key, ReconnectIntent.TAG, intent.text()));
     }
 
     /** Proposes the change and waits briefly. Returns true only if the change is known to be committed. */

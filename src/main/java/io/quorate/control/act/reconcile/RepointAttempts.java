@@ -1,14 +1,15 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.keys.RepairKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -247,9 +248,9 @@ final class RepointAttempts {
 
     /** Returns whether all steps succeeded. */
     private boolean run(ServerSteps steps, StepGuard guard) {
-        try (ServerConnections connections = new ServerConnections(services.gateways())) {
+        try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, "repoint", guard, guard)) {
             PlanReport report = new PlanExecutor(
-                            connections, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
+                            writers, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
                     .run(Plan.of(Stage.of("Repoint " + key, steps)), guard, step -> {});
             report.servers().forEach(this::recordReport);
             return report.failures().isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.demo.sandbox.ChannelSpec;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -44,7 +44,7 @@ class InterruptedSourceChangeIT {
             // A row lock keeps the statement running. It is held under Quorate's account, which fencing never kills.
             try (Connection lockHolder = DriverManager.getConnection(url, "quorate", "quorate");
                     Statement lock = lockHolder.createStatement();
-                    ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
+                    ServerWriter gateway = MySqlFixture.operationsGateway(server.key())) {
                 lock.execute("BEGIN");
                 lock.execute("SELECT host FROM mysql.slave_master_info FOR SHARE");
                 rejoin = CompletableFuture.runAsync(() -> {

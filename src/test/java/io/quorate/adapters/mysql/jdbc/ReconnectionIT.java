@@ -9,6 +9,8 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettingsFixtures;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.connection.ConnectionFactory;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.connection.TlsContext;
@@ -70,7 +72,7 @@ class ReconnectionIT {
                     distribution.isMariaDb()
                             ? "GRANT REPLICATION SLAVE ADMIN, SLAVE MONITOR ON *.* TO 'restricted'@'%'"
                             : "GRANT REPLICATION_SLAVE_ADMIN, REPLICATION CLIENT ON *.* TO 'restricted'@'%'");
-            try (ServerGateway gateway = gatewayAs("restricted", replica.key())) {
+            try (ServerWriter gateway = gatewayAs("restricted", replica.key())) {
                 assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
                         .isTrue();
             }
@@ -93,7 +95,7 @@ class ReconnectionIT {
                     connectionFactory.open(replica.key(), TIMEOUT, CallDeadline.in(TIMEOUT), pendingIo -> {});
             crashedNodeConnection.query(NetTimeoutOverride.assignment("1"));
             crashedNodeConnection.close();
-            try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
+            try (ServerWriter gateway = MySqlFixture.operationsGateway(replica.key())) {
                 assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
                         .isTrue();
             }
@@ -108,7 +110,7 @@ class ReconnectionIT {
             SandboxServer replica = servers.server("replica1");
             for (String seconds : List.of("47", "4", "9", "1")) {
                 replica.execute("SET GLOBAL slave_net_timeout = " + seconds);
-                try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
+                try (ServerWriter gateway = MySqlFixture.operationsGateway(replica.key())) {
                     assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT, () -> true))
                             .isTrue();
                 }
@@ -127,7 +129,7 @@ class ReconnectionIT {
     void aReplicaStartedWithAShortTimeoutDetectsAHungSource(ServerDistribution distribution) throws Exception {
         try (SandboxTopology servers = startTopology(distribution)) {
             SandboxServer replica = servers.server("replica1");
-            try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
+            try (ServerWriter gateway = MySqlFixture.operationsGateway(replica.key())) {
                 gateway.stopReplication("", ReplicationThreads.BOTH);
                 servers.primary().pause();
                 gateway.startReplicationWithShortTimeout("");
@@ -156,7 +158,7 @@ class ReconnectionIT {
             replica.execute("SET GLOBAL slave_net_timeout = 47");
             servers.primary().pause();
             FutureTask<Boolean> call;
-            try (ServerGateway gateway = gateways.forOperations(replica.key())) {
+            try (ServerWriter gateway = gateways.forChanges(replica.key(), TestClaims.CLAIM)) {
                 call = new FutureTask<>(() -> gateway.reconnectReplication("", Duration.ofSeconds(30), () -> true));
                 new Thread(call).start();
                 Awaitility.await()
@@ -174,8 +176,8 @@ class ReconnectionIT {
         }
     }
 
-    private static ServerGateway gatewayAs(String user, InstanceKey key) {
+    private static ServerWriter gatewayAs(String user, InstanceKey key) {
         return singleAccountGateways(MySqlSettingsFixtures.withAccount(user, Secret.of(user)), InstantSource.system())
-                .forOperations(key);
+                .forChanges(key, TestClaims.CLAIM);
     }
 }

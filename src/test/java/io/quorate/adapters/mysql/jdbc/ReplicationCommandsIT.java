@@ -7,6 +7,7 @@ import io.quorate.Rotation;
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.SourceChange.Positioning;
 import io.quorate.adapters.mysql.dialect.Dialect;
@@ -58,9 +59,9 @@ class ReplicationCommandsIT {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
                         fixture.sandbox().topology(distribution).replicas(2).start();
-                ServerGateway sibling = MySqlFixture.operationsGateway(
+                ServerWriter sibling = MySqlFixture.operationsGateway(
                         topology.server("replica1").key());
-                ServerGateway replica = MySqlFixture.operationsGateway(
+                ServerWriter replica = MySqlFixture.operationsGateway(
                         topology.server("replica2").key())) {
             topology.primary().execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
             assertDisconnectsClientsButNotReplicas(topology, replica);
@@ -76,13 +77,13 @@ class ReplicationCommandsIT {
         }
     }
 
-    private static void assertDisconnectsClientsButNotReplicas(SandboxTopology topology, ServerGateway replica)
+    private static void assertDisconnectsClientsButNotReplicas(SandboxTopology topology, ServerWriter replica)
             throws Exception {
         SandboxServer primary = topology.primary();
         primary.execute("CREATE USER app IDENTIFIED BY 'secret'");
         String url = "jdbc:mysql://127.0.0.1:" + primary.port() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true";
         try (Connection client = DriverManager.getConnection(url, "app", "secret");
-                ServerGateway gateway = MySqlFixture.operationsGateway(primary.key())) {
+                ServerWriter gateway = MySqlFixture.operationsGateway(primary.key())) {
             assertThat(client.isValid(5)).isTrue();
             assertThat(gateway.clients().disconnect()).isPositive();
             Awaitility.await().atMost(TIMEOUT).until(() -> !client.isValid(5));
@@ -90,7 +91,7 @@ class ReplicationCommandsIT {
         assertThat(channel(replica).isReplicating()).isTrue();
     }
 
-    private static void assertStopsAndStartsThreads(ServerGateway replica) throws ServerException {
+    private static void assertStopsAndStartsThreads(ServerWriter replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.IO);
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.STOPPED);
         assertThat(channel(replica).sqlThread()).isEqualTo(ThreadState.RUNNING);
@@ -101,8 +102,7 @@ class ReplicationCommandsIT {
         awaitReplicating(replica);
     }
 
-    private static void assertWaitsForRelayLogs(SandboxTopology topology, ServerGateway replica)
-            throws ServerException {
+    private static void assertWaitsForRelayLogs(SandboxTopology topology, ServerWriter replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.SQL);
         topology.primary().execute("INSERT INTO work.t VALUES (1)");
         GtidSet primaryGtids = executedGtids(topology.primary());
@@ -123,7 +123,7 @@ class ReplicationCommandsIT {
     }
 
     private static void assertWaitsForTransactions(
-            SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
+            SandboxTopology topology, ServerWriter replica, ServerDistribution distribution) throws ServerException {
         topology.primary().execute("INSERT INTO work.t VALUES (2)");
         assertThat(replica.awaitExecuted(executedGtids(topology.primary()), TIMEOUT))
                 .isTrue();
@@ -137,7 +137,7 @@ class ReplicationCommandsIT {
     }
 
     private static void assertMovesBelowAnotherSource(
-            SandboxTopology topology, ServerGateway sibling, ServerGateway replica) throws ServerException {
+            SandboxTopology topology, ServerWriter sibling, ServerWriter replica) throws ServerException {
         ReplicationChannel channelBefore = channel(replica);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.changeSource("", new SourceChange(sibling.key(), Positioning.UNCHANGED, Optional.empty()));
@@ -154,7 +154,7 @@ class ReplicationCommandsIT {
     }
 
     private static void assertMovesByCoordinates(
-            SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
+            SandboxTopology topology, ServerWriter replica, ServerDistribution distribution) throws ServerException {
         SandboxServer primary = topology.primary();
         replica.stopReplication("", ReplicationThreads.BOTH);
         BinlogCoordinates binlogEnd = probe(primary).binaryLog().coordinates();
@@ -181,8 +181,7 @@ class ReplicationCommandsIT {
                 .isInstanceOf(ServerException.class);
     }
 
-    private static void assertWaitsForAPosition(SandboxTopology topology, ServerGateway replica)
-            throws ServerException {
+    private static void assertWaitsForAPosition(SandboxTopology topology, ServerWriter replica) throws ServerException {
         BinlogCoordinates readCoordinates = channel(replica).readCoordinates();
         SandboxServer server = topology.server("replica2");
         Dialect dialect = Dialect.of(probe(server).version());
@@ -194,7 +193,7 @@ class ReplicationCommandsIT {
         assertThat(server.queryOne(waitForFuturePositionSql)).contains("-1");
     }
 
-    private static void assertEscapesHostNames(ServerGateway replica) throws ServerException {
+    private static void assertEscapesHostNames(ServerWriter replica) throws ServerException {
         InstanceKey source = channel(replica).source();
         replica.stopReplication("", ReplicationThreads.BOTH);
         InstanceKey keyWithQuote = new InstanceKey("x', MASTER_PORT = 1 -- ", source.port());
@@ -213,7 +212,7 @@ class ReplicationCommandsIT {
         awaitReplicating(replica);
     }
 
-    private static void assertSwitchesReadOnly(ServerGateway replica, ServerDistribution distribution)
+    private static void assertSwitchesReadOnly(ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         boolean hasSuperReadOnly = !distribution.isMariaDb();
         replica.setReadOnly(false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
@@ -227,7 +226,7 @@ class ReplicationCommandsIT {
     }
 
     private static void assertControlsChannelsSeparately(
-            SandboxTopology topology, ServerGateway sibling, ServerGateway replica, ServerDistribution distribution)
+            SandboxTopology topology, ServerWriter sibling, ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         SandboxServer server = topology.server("replica2");
         int port = sibling.key().port();
@@ -258,7 +257,7 @@ class ReplicationCommandsIT {
         assertThat(replica.readStatus().channels()).hasSize(1);
     }
 
-    private static void assertResetsReplication(ServerGateway replica) throws ServerException {
+    private static void assertResetsReplication(ServerWriter replica) throws ServerException {
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
         assertThat(replica.readStatus().channels()).isEmpty();
@@ -268,11 +267,11 @@ class ReplicationCommandsIT {
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1200));
     }
 
-    private static void awaitReplicating(ServerGateway gateway) {
+    private static void awaitReplicating(ServerWriter gateway) {
         awaitReplicating(gateway, "");
     }
 
-    private static void awaitReplicating(ServerGateway gateway, String channelName) {
+    private static void awaitReplicating(ServerWriter gateway, String channelName) {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> gateway.readStatus()
@@ -281,7 +280,7 @@ class ReplicationCommandsIT {
                         .orElse(false));
     }
 
-    private static ReplicationChannel channel(ServerGateway gateway) throws ServerException {
+    private static ReplicationChannel channel(ServerWriter gateway) throws ServerException {
         return gateway.readStatus().channel("").orElseThrow();
     }
 

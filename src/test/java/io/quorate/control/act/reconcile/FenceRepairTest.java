@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
@@ -75,6 +77,11 @@ class FenceRepairTest {
             @Override
             public ServerGateway forOperations(InstanceKey key) {
                 return servers.forOperations(key);
+            }
+
+            @Override
+            public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
+                return servers.forChanges(key, claim);
             }
 
             @Override

@@ -9,6 +9,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import java.time.Duration;
@@ -59,6 +61,11 @@ class ProberManagerTest {
             @Override
             public ServerGateway forProbing(InstanceKey key) {
                 return gateway(key);
+            }
+
+            @Override
+            public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
+                throw new AssertionError("a prober changes no server");
             }
 
             @Override

@@ -1,16 +1,12 @@
 package io.quorate.control.observe.probing;
 
 import io.quorate.adapters.mysql.BinaryLogs;
-import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.Cloning;
-import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
-import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
-import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinaryLog;
@@ -22,7 +18,6 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
@@ -30,11 +25,9 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 
 /** A fake gateway that counts its calls. The test controls whether they succeed or fail. */
 final class ScriptedGateway implements ServerGateway {
@@ -128,32 +121,6 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public void startUntil(String channel, BinlogCoordinates endCoordinates) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void stopReplication(String channel, ReplicationThreads threads) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void startReplication(String channel, ReplicationThreads threads) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void restoreNetTimeout(long loweredSeconds, long originalSeconds) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Optional<String> tryConnecting(
-            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public long netTimeout() {
         throw new UnsupportedOperationException();
     }
@@ -164,72 +131,12 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public void startReplicationWithShortTimeout(String channel) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public boolean awaitRelayLogsApplied(String channel, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
     public boolean awaitExecuted(GtidSet set, Duration timeout) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void changeSource(String channel, SourceChange change) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void resetReplication(String channel) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void setReadOnly(boolean readOnly, boolean useSuperReadOnly, Duration lockWaitTimeout) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void setSemiSyncSource(boolean enabled) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void loadSemiSyncPlugins() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void setSemiSyncReplica(boolean enabled) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void killQuery(long connectionId) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
         throw new UnsupportedOperationException();
     }
 

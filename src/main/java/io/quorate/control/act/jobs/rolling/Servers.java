@@ -1,6 +1,7 @@
 package io.quorate.control.act.jobs.rolling;
 
 import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.jobs.StepContext;
@@ -10,6 +11,7 @@ import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepOutcome;
 import io.quorate.control.act.operations.executor.StepReport;
@@ -71,15 +73,19 @@ final class Servers implements AutoCloseable {
 
     /** Runs the steps on one server, and returns the outcome of the last one that ran. */
     StepOutcome change(Step... steps) throws StepFailed {
-        return run(guardOf(steps[0].key()), steps);
+        return run(WriteClaim.Kind.JOB, guardOf(steps[0].key()), steps);
     }
 
-    private StepOutcome run(StepGuard guard, Step... steps) throws StepFailed {
+    private StepOutcome run(WriteClaim.Kind kind, StepGuard guard, Step... steps) throws StepFailed {
         context.checkNotInterrupted();
         Plan plan = Plan.of(
                 Stage.of(context.step().description(), ServerSteps.of(steps[0].key(), FailurePolicy.ABORT, steps)));
-        PlanReport report = new PlanExecutor(connections, context.services().tasks())
-                .run(plan, context.guard().and(guard), step -> {});
+        RecoveryServices services = context.services();
+        PlanReport report;
+        try (ServerWriters writers = services.writers(kind, context.step().description(), context.guard(), guard)) {
+            report = new PlanExecutor(writers, services.tasks())
+                    .run(plan, context.guard().and(guard), step -> {});
+        }
         if (report.guardRejection().isPresent()) {
             context.checkNotInterrupted();
             throw new StepFailed(report.guardRejection().get());
@@ -137,7 +143,7 @@ final class Servers implements AutoCloseable {
                             context.services().policies().of(key.toString()).values())
                     .useSuperReadOnly();
             Step fence = new Step.SetReadOnly(key, /* readOnly= */ true, usesSuperReadOnly, Step.STATEMENT_TIMEOUT);
-            if (!run(StepGuard.ALLOW_ALL, fence).isSuccessful()) {
+            if (!run(WriteClaim.Kind.FENCE, StepGuard.ALLOW_ALL, fence).isSuccessful()) {
                 return Optional.empty();
             }
             context.record(

@@ -15,7 +15,7 @@ public final class BinlogPurge {
 
     private BinlogPurge() {}
 
-    public static Optional<String> run(BinaryLogs logs, BinlogStep.PurgeBinaryLogs step) throws ServerException {
+    public static Optional<String> run(BinaryLogs.Writer logs, BinlogStep.PurgeBinaryLogs step) throws ServerException {
         Optional<String> purgeBlocker = purgeBlocker(logs, step);
         if (purgeBlocker.isPresent()) {
             return purgeBlocker;
@@ -28,7 +28,7 @@ public final class BinlogPurge {
      * Checks that the purge took effect. {@code PURGE BINARY LOGS} reports success even when it stops early at a file
      * that a replica is reading.
      */
-    private static Optional<String> checkPurged(BinaryLogs logs, String file) throws ServerException {
+    private static Optional<String> checkPurged(BinaryLogs.Writer logs, String file) throws ServerException {
         return logs.list().stream()
                 .map(BinaryLogFile::name)
                 .findFirst()

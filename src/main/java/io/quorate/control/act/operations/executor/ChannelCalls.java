@@ -3,7 +3,7 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.FailingTransaction;
 import io.quorate.adapters.mysql.ReplicationCredentials;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.ChannelStep;
 import java.util.Map;
@@ -17,14 +17,14 @@ final class ChannelCalls {
 
     private ChannelCalls() {}
 
-    static Optional<String> skipTransaction(ServerGateway connection, ChannelStep.SkipTransaction step)
+    static Optional<String> skipTransaction(ServerWriter connection, ChannelStep.SkipTransaction step)
             throws ServerException {
         Optional<FailingTransaction> transaction = connection.history().failingTransaction(step.channel());
         return transaction.isEmpty() ? Optional.empty() : skip(connection, step, transaction.get());
     }
 
     private static Optional<String> skip(
-            ServerGateway connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
+            ServerWriter connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
             throws ServerException {
         if (transaction.errorNumber() != step.errorNumber()) {
             return Optional.of("replication now fails with a different error, " + transaction.errorNumber() + ": "
@@ -42,7 +42,7 @@ final class ChannelCalls {
         return Optional.empty();
     }
 
-    static Optional<String> renewAccount(ServerGateway connection, ChannelStep.RenewAccount step)
+    static Optional<String> renewAccount(ServerWriter connection, ChannelStep.RenewAccount step)
             throws ServerException {
         Optional<ReplicationCredentials> credentials =
                 connection.channelSettings().readCredentials(step.channel());

@@ -31,6 +31,11 @@ public final class ClaimGuard implements StepGuard {
         this(() -> Claims.obstacle(log.state(), priority, cluster, servers, clock.instant()));
     }
 
+    /** For work that yields only to a recovery. */
+    public static StepGuard unlessRecovering(ReplicatedLog log, InstanceKey server) {
+        return () -> Claims.recoveryOn(log.state(), server).map(recovery -> "a recovery is running");
+    }
+
     @Override
     public Optional<String> rejectionReason() {
         return obstacle.get().map(Claim::describe);

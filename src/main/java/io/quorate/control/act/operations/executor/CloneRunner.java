@@ -2,7 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -31,18 +31,26 @@ final class CloneRunner {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ServerGateway connection;
-    private final Cloning cloning;
+    private final ServerWriter connection;
+    private final ServerWriter fence;
+    private final Cloning.Writer cloning;
     private final Tasks tasks;
     private final Duration restartTimeout;
     private final Supplier<Optional<String>> guard;
 
     /**
+     * @param fence sets the server read-only, also if a recovery has begun meanwhile
      * @param restartTimeout how long the server may be unreachable
      * @param guard returns why this node may no longer change the server, which another leader may have promoted since
      */
-    CloneRunner(ServerGateway connection, Tasks tasks, Duration restartTimeout, Supplier<Optional<String>> guard) {
+    CloneRunner(
+            ServerWriter connection,
+            ServerWriter fence,
+            Tasks tasks,
+            Duration restartTimeout,
+            Supplier<Optional<String>> guard) {
         this.guard = guard;
+        this.fence = fence;
         this.connection = connection;
         this.cloning = connection.cloning();
         this.tasks = tasks;
@@ -50,7 +58,7 @@ final class CloneRunner {
     }
 
     /** Prepares the server as a clone donor. Returns the error and its remedy on failure; empty on success. */
-    static Optional<String> prepareDonor(Cloning cloning) {
+    static Optional<String> prepareDonor(Cloning.Writer cloning) {
         try {
             cloning.prepareDonor();
             return Optional.empty();
@@ -120,7 +128,9 @@ final class CloneRunner {
                         return Optional.of(
                                 "the clone has ended, but the server was not set read-only: " + rejection.get());
                     }
-                    connection.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
+                    try (fence) {
+                        fence.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
+                    }
                     return cloneStatus.isEmpty() ? Optional.of(startFailure) : failureOf(cloneStatus.get());
                 }
                 restartDeadline = tasks.deadline(restartTimeout);

@@ -1,6 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -29,7 +29,7 @@ public final class ForcedReadOnly {
     /** Long enough for {@code read_only} to take effect if nothing blocks it. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private final ServerGateway secondConnection;
+    private final ServerWriter secondConnection;
     private final Tasks tasks;
 
     /**
@@ -41,7 +41,7 @@ public final class ForcedReadOnly {
 
     private volatile boolean hasStatementEnded;
 
-    private ForcedReadOnly(ServerGateway secondConnection, Tasks tasks, Deadline deadline) {
+    private ForcedReadOnly(ServerWriter secondConnection, Tasks tasks, Deadline deadline) {
         this.secondConnection = secondConnection;
         this.tasks = tasks;
         this.deadline = deadline;
@@ -55,11 +55,7 @@ public final class ForcedReadOnly {
      * @param limit how long the statement may wait for locks
      */
     public static void set(
-            ServerGateway connection,
-            ServerGateway secondConnection,
-            boolean superReadOnly,
-            Duration limit,
-            Tasks tasks)
+            ServerWriter connection, ServerWriter secondConnection, boolean superReadOnly, Duration limit, Tasks tasks)
             throws ServerException {
         ForcedReadOnly forcedReadOnly = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
         tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);

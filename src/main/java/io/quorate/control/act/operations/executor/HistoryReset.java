@@ -26,7 +26,7 @@ final class HistoryReset {
 
     private final InstanceKey key;
     private final StatusSource status;
-    private final TransactionHistory transactionHistory;
+    private final TransactionHistory.Writer transactionHistory;
     private final Tasks tasks;
     private final StepStateStore stateStore;
 
@@ -38,7 +38,7 @@ final class HistoryReset {
     HistoryReset(
             InstanceKey key,
             StatusSource statusSource,
-            TransactionHistory transactionHistory,
+            TransactionHistory.Writer transactionHistory,
             Tasks tasks,
             StepStateStore stateStore) {
         this.key = key;

@@ -17,6 +17,11 @@ public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> nodeNa
         return new LeaderLease(log, leadership.epoch(), leadership.isLeader() ? leadership.leader() : Optional.empty());
     }
 
+    /** For work that reads the server and the state again before each change, and so may outlast an epoch. */
+    public static StepGuard inAnyEpoch(ReplicatedLog log) {
+        return () -> acquire(log).rejectionReason();
+    }
+
     @Override
     public Optional<String> rejectionReason() {
         Leadership leadership = log.leadership();

@@ -1,6 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.model.BinlogCoordinates;
@@ -14,7 +14,7 @@ final class MariaDbSlavePos {
     private MariaDbSlavePos() {}
 
     static Optional<String> setFromCoordinates(
-            ServerGateway connection, ServerConnections connections, BinlogStep.SetSlavePosFromCoordinates step)
+            ServerWriter connection, ServerConnections connections, BinlogStep.SetSlavePosFromCoordinates step)
             throws ServerException {
         Optional<BinlogCoordinates> appliedCoordinates = connection
                 .readStatus()

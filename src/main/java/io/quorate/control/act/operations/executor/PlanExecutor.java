@@ -22,23 +22,23 @@ import java.util.function.Consumer;
  */
 public final class PlanExecutor {
 
-    private final ServerConnections connections;
+    private final ServerWriters writers;
     private final Tasks tasks;
     private final Timeouts timeouts;
     private final StepStateStore stateStore;
     private final StepResults results = new StepResults();
 
-    public PlanExecutor(ServerConnections connections, Tasks tasks) {
-        this(connections, tasks, Timeouts.DEFAULT, StepStateStore.NONE);
+    public PlanExecutor(ServerWriters writers, Tasks tasks) {
+        this(writers, tasks, Timeouts.DEFAULT, StepStateStore.NONE);
     }
 
     /** @param stateStore stores what the next leader needs to finish or undo a step */
-    public PlanExecutor(ServerConnections connections, Tasks tasks, StepStateStore stateStore) {
-        this(connections, tasks, Timeouts.DEFAULT, stateStore);
+    public PlanExecutor(ServerWriters writers, Tasks tasks, StepStateStore stateStore) {
+        this(writers, tasks, Timeouts.DEFAULT, stateStore);
     }
 
-    PlanExecutor(ServerConnections connections, Tasks tasks, Timeouts timeouts, StepStateStore stateStore) {
-        this.connections = connections;
+    PlanExecutor(ServerWriters writers, Tasks tasks, Timeouts timeouts, StepStateStore stateStore) {
+        this.writers = writers;
         this.tasks = tasks;
         this.timeouts = timeouts;
         this.stateStore = stateStore;
@@ -56,7 +56,7 @@ public final class PlanExecutor {
     /** Runs a plan that may delete a server's data or binary logs. */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, Eraser eraser) {
         ServerStepsRun.Context context = new ServerStepsRun.Context(
-                connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser);
+                writers, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser);
         PlanReport report = runStages(plan, context);
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !haveAllStepsSucceeded(steps, report))

@@ -1,7 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -18,11 +18,11 @@ final class RunUntilCall {
 
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ServerGateway connection;
+    private final ServerWriter connection;
     private final Tasks tasks;
     private final Supplier<Optional<String>> reasonToStop;
 
-    RunUntilCall(ServerGateway connection, Tasks tasks, Supplier<Optional<String>> reasonToStop) {
+    RunUntilCall(ServerWriter connection, Tasks tasks, Supplier<Optional<String>> reasonToStop) {
         this.reasonToStop = reasonToStop;
         this.connection = connection;
         this.tasks = tasks;

@@ -7,21 +7,21 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.InstanceKey;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
- * The connections of one operation or recovery. Each is opened once, shared by all its plans, and closed at the end.
+ * The connections on which one query, operation or recovery reads. Each is opened once, shared by all its plans, and closed at the end.
  * Thread-safe.
  */
 public final class ServerConnections implements AutoCloseable {
 
     private final ServerGateways gateways;
+    private final Function<InstanceKey, ServerGateway> opener;
     private final ConcurrentMap<InstanceKey, ServerGateway> openConnections;
     private final ConcurrentMap<Channel, Account> preloadedAccounts;
     private final BiConsumer<InstanceKey, ServerGateway> onUse;
@@ -32,15 +32,21 @@ public final class ServerConnections implements AutoCloseable {
     record Account(Optional<ReplicationCredentials> credentials, Map<ChannelOption, String> options) {}
 
     public ServerConnections(ServerGateways gateways) {
-        this(gateways, new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), (key, connection) -> {});
+        this(gateways, gateways::forOperations);
+    }
+
+    ServerConnections(ServerGateways gateways, Function<InstanceKey, ServerGateway> opener) {
+        this(gateways, opener, new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), (key, connection) -> {});
     }
 
     private ServerConnections(
             ServerGateways gateways,
+            Function<InstanceKey, ServerGateway> opener,
             ConcurrentMap<InstanceKey, ServerGateway> openConnections,
             ConcurrentMap<Channel, Account> preloadedAccounts,
             BiConsumer<InstanceKey, ServerGateway> onUse) {
         this.gateways = gateways;
+        this.opener = opener;
         this.openConnections = openConnections;
         this.preloadedAccounts = preloadedAccounts;
         this.onUse = onUse;
@@ -48,12 +54,12 @@ public final class ServerConnections implements AutoCloseable {
 
     /** The same connections, for one step. The listener is called for each use of {@link #to}. */
     ServerConnections withListener(BiConsumer<InstanceKey, ServerGateway> listener) {
-        return new ServerConnections(gateways, openConnections, preloadedAccounts, listener);
+        return new ServerConnections(gateways, opener, openConnections, preloadedAccounts, listener);
     }
 
     /** The shared connection to the server; it connects on first use. */
     public ServerGateway to(InstanceKey key) {
-        ServerGateway connection = openConnections.computeIfAbsent(key, gateways::forOperations);
+        ServerGateway connection = openConnections.computeIfAbsent(key, opener);
         onUse.accept(key, connection);
         return connection;
     }
@@ -75,27 +81,6 @@ public final class ServerConnections implements AutoCloseable {
     /** A separate connection with probe timeouts. The caller closes it. */
     ServerGateway openForPing(InstanceKey key) {
         return gateways.forProbing(key);
-    }
-
-    /** A separate connection for statements while a call blocks the shared one. The caller closes it. */
-    ServerGateway openSecondConnection(InstanceKey key) {
-        return gateways.forOperations(key);
-    }
-
-    /**
-     * Connects in the background, so that a later plan finds the connections open. Failures are left for the plan's
-     * steps to report.
-     */
-    public void warmUp(Collection<InstanceKey> keys, Executor executor) {
-        keys.forEach(key -> executor.execute(() -> connect(to(key))));
-    }
-
-    private static void connect(ServerGateway connection) {
-        try {
-            connection.readStatus();
-        } catch (ServerException unreachable) {
-            connection.close();
-        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,8 @@ final class ServerStepsRun {
      */
     private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
+    private static final int MAX_ATTEMPTS = 3;
+
     private final ServerSteps serverSteps;
     private final Context context;
     private final Tasks tasks;
@@ -36,14 +39,19 @@ final class ServerStepsRun {
 
     /** The collaborators and state shared by the runs on all servers of one plan. */
     record Context(
-            ServerConnections connections,
+            ServerWriters writers,
             Tasks tasks,
             Timeouts timeouts,
             StepGuard guard,
             Consumer<StepReport> listener,
             StepResults results,
             StepStateStore stateStore,
-            Eraser eraser) {}
+            Eraser eraser) {
+
+        ServerConnections connections() {
+            return writers.readers();
+        }
+    }
 
     ServerStepsRun(ServerSteps serverSteps, Context context) {
         this.serverSteps = serverSteps;
@@ -130,7 +138,7 @@ final class ServerStepsRun {
         Optional<String> rejectionReason = step.changesServer() ? rejectionReason() : Optional.empty();
         StepOutcome outcome = rejectionReason.isPresent()
                 ? new StepOutcome.RejectedByGuard(rejectionReason.get())
-                : call(step, context.connections().to(step.key()));
+                : call(step, context.writers().to(step.key()));
         return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
     }
 
@@ -149,7 +157,7 @@ final class ServerStepsRun {
         return rejectionReason;
     }
 
-    private StepOutcome call(Step step, ServerGateway connection) {
+    private StepOutcome call(Step step, ServerWriter connection) {
         try (StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout())) {
             watchdogs.watch(step.key(), connection);
             StepCalls calls = new StepCalls(
@@ -158,26 +166,51 @@ final class ServerStepsRun {
                     context,
                     this::rejectionReason,
                     () -> isRollbackForbidden = true);
-            return runOrConfirm(step, calls, connection)
+            return runOrRepeat(step, calls, connection)
                     .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
                             ? new StepOutcome.RejectedByGuard(reason)
                             : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
                     .orElseGet(StepOutcome::succeeded);
         } catch (ServerException e) {
+            Optional<String> rejection = e.isNotAdmitted() ? context.guard().rejectionReason() : Optional.empty();
+            if (rejection.isPresent()) {
+                return new StepOutcome.RejectedByGuard(rejection.get());
+            }
             return new StepOutcome.Failed(
                     String.valueOf(e.getMessage()), step.changesServer() && mayHaveTakenEffect(e));
         }
     }
 
-    private static Optional<String> runOrConfirm(Step step, StepCalls calls, ServerGateway connection)
-            throws ServerException {
-        try {
-            return step.accept(calls).run();
-        } catch (ServerException e) {
-            if (e.isChangeUnconfirmed() && StepEffects.isConfirmed(step, connection)) {
-                return Optional.empty();
+    /** Repeats a step whose statement was lost or not sent, once the earlier attempt can no longer take effect. */
+    private Optional<String> runOrRepeat(Step step, StepCalls calls, ServerWriter connection) throws ServerException {
+        ServerException lostCall = null;
+        for (int attempt = 1; ; attempt++) {
+            int earlierLosses = context.writers().lostCallCount(step.key());
+            try {
+                return step.accept(calls).run();
+            } catch (ServerException e) {
+                boolean isLost = context.writers().lostCallCount(step.key()) > earlierLosses;
+                if ((isLost || e.isChangeUnconfirmed()) && StepEffects.isConfirmed(step, connection)) {
+                    return Optional.empty();
+                }
+                lostCall = isLost ? e : lostCall;
+                if (attempt == MAX_ATTEMPTS || !(isLost || e.isNotAdmitted()) || !mayRepeat(step, connection)) {
+                    // A later error must not hide that the lost call may have taken effect.
+                    throw Objects.requireNonNullElse(lostCall, e);
+                }
             }
-            throw e;
+        }
+    }
+
+    private boolean mayRepeat(Step step, ServerWriter connection) {
+        try {
+            return StepEffects.isRepeatable(step)
+                    && rejectionReason().isEmpty()
+                    && connection.isSettled()
+                    && !isAbandoned
+                    && context.guard().rejectionReason().isEmpty();
+        } catch (ServerException unreachable) {
+            return false;
         }
     }
 
@@ -188,6 +221,9 @@ final class ServerStepsRun {
     private static boolean mayHaveTakenEffect(ServerException e) {
         if (e.isChangeUnconfirmed()) {
             return true;
+        }
+        if (e.isNotAdmitted()) {
+            return false;
         }
         return switch (e.failure().kind()) {
             case TIMEOUT, REFUSED -> true;

@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.SourceChange.Positioning;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -39,7 +40,8 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final ServerConnections connections;
-    private final ServerGateway connection;
+    private final ServerWriters writers;
+    private final ServerWriter connection;
     private final Tasks tasks;
     private final StepResults results;
     private final StepStateStore stateStore;
@@ -58,7 +60,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
      *     the server would apply all transactions a second time.
      */
     StepCalls(
-            ServerGateway connection,
+            ServerWriter connection,
             ServerConnections connections,
             ServerStepsRun.Context context,
             Supplier<Optional<String>> guard,
@@ -68,6 +70,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
         this.reasonNotToSetReadOnly = context.guard()::reasonNotToSetReadOnly;
         this.connections = connections;
+        this.writers = context.writers();
         this.connection = connection;
         this.tasks = context.tasks();
         this.results = context.results();
@@ -290,7 +293,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     public Call copyAccount(Step.CopyAccount step) {
         return () -> {
             ServerConnections.Account account = connections.accountOf(step.accountSource(), step.accountChannel());
-            ChannelSettings channelSettings = connection.channelSettings();
+            ChannelSettings.Writer channelSettings = connection.channelSettings();
             channelSettings.copyOptions(step.channel(), account.options());
             if (account.credentials().isPresent()) {
                 channelSettings.setCredentials(
@@ -329,11 +332,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return statement(() -> {
             if (step.isForced()) {
                 ForcedReadOnly.set(
-                        connection,
-                        connections.openSecondConnection(step.key()),
-                        step.superReadOnly(),
-                        step.timeout(),
-                        tasks);
+                        connection, writers.openFence(step.key()), step.superReadOnly(), step.timeout(), tasks);
             } else {
                 if (!step.readOnly()) {
                     connection.history().continueSequenceNumbers();
@@ -514,12 +513,17 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call prepareCloneDonor(CloneStep.PrepareCloneDonor step) {
-        return () -> CloneRunner.prepareDonor(connections.to(step.donor()).cloning());
+        return () -> CloneRunner.prepareDonor(writers.to(step.donor()).cloning());
     }
 
     @Override
     public Call cloneInstance(CloneStep.CloneInstance step) {
-        return () -> new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT, this::rejectionAfterClone)
+        return () -> new CloneRunner(
+                        connection,
+                        writers.openFence(step.key()),
+                        tasks,
+                        CloneRunner.RESTART_TIMEOUT,
+                        this::rejectionAfterClone)
                 .cloneFrom(step.donor(), step.timeout(), this::admitErasure);
     }
 

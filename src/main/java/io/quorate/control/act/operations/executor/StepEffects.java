@@ -3,6 +3,9 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.control.act.operations.plan.ClientStep;
+import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
@@ -12,6 +15,22 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 final class StepEffects {
 
     private StepEffects() {}
+
+    /** Whether running the step twice in a row has the effect of running it once. */
+    static boolean isRepeatable(Step step) {
+        return !step.changesServer()
+                || step instanceof Step.StopReplication
+                || step instanceof Step.StartReplication
+                || step instanceof Step.ChangeSource
+                || step instanceof Step.CopyAccount
+                || step instanceof Step.ResetReplication
+                || step instanceof Step.SetReadOnly
+                || step instanceof Step.SetSemiSync
+                || step instanceof SettingStep.ConfigureSemiSync
+                || step instanceof SettingStep.SetOfflineMode
+                || step instanceof ClientStep.DisconnectClients
+                || step instanceof BinlogStep.SetSlavePosFromBinlog;
+    }
 
     /**
      * False if the effect is absent or cannot be read. A server that should become writable is never confirmed here,

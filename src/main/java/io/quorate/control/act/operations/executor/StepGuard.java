@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import java.util.Optional;
 
 /**
@@ -7,12 +8,13 @@ import java.util.Optional;
  * not block.
  */
 @FunctionalInterface
-public interface StepGuard {
+public interface StepGuard extends WriteClaim.Check {
 
     /** A guard that allows every step. */
     StepGuard ALLOW_ALL = Optional::empty;
 
     /** Why the step must not run; empty if it may. */
+    @Override
     Optional<String> rejectionReason();
 
     /**

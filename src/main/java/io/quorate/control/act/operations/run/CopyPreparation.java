@@ -1,9 +1,9 @@
 package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.Cloning;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -29,7 +29,7 @@ record CopyPreparation(
         ErasureGate gate,
         String principal,
         OperationServices services,
-        ServerConnections connections,
+        ServerWriters writers,
         CopyTracker tracker) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyPreparation.class);
@@ -80,8 +80,7 @@ record CopyPreparation(
     private String transactionsToCopy() throws ServerException {
         return earlierAttempt().isPresent()
                 ? earlierAttempt().get().baseline()
-                : connections
-                        .to(donor())
+                : writers.to(donor())
                         .readStatus()
                         .executed()
                         .map(GtidSet::toLine)
@@ -90,7 +89,7 @@ record CopyPreparation(
 
     /** Returns the start time of the server's previous clone, which is visible only while the plugin is installed. */
     private String prepareClone() throws ServerException {
-        ServerGateway server = connections.to(operation.server());
+        ServerWriter server = writers.to(operation.server());
         server.cloning().prepareRecipient();
         if (operation.options().maxBandwidth() > 0) {
             server.cloning().limitBandwidth(operation.options().maxBandwidth());
@@ -110,7 +109,7 @@ record CopyPreparation(
     }
 
     /** Only early versions of the clone plugin need this. They refuse the clone before they delete anything. */
-    private static void loadSemiSyncPlugins(ServerGateway server) {
+    private static void loadSemiSyncPlugins(ServerWriter server) {
         try {
             server.loadSemiSyncPlugins();
         } catch (ServerException e) {
@@ -152,7 +151,7 @@ record CopyPreparation(
         if (failure.isPresent()) {
             return Optional.of("the server's data may be incomplete: " + failure.get());
         }
-        ServerGateway server = connections.to(operation.server());
+        ServerWriter server = writers.to(operation.server());
         server.close();
         return server.readStatus()
                         .executed()

@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.Eraser;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
@@ -21,20 +22,22 @@ final class ErasureRun implements Eraser {
     private final CopyTracker tracker;
     private final Optional<CopyPreparation> copy;
 
-    private ErasureRun(ErasureReader reader, ErasureGate gate, CopyTracker tracker, String principal) {
+    private ErasureRun(
+            ErasureReader reader, ServerWriters writers, ErasureGate gate, CopyTracker tracker, String principal) {
         this.reader = reader;
         this.gate = gate;
         this.tracker = tracker;
         this.copy = gate.erasure()
                 .copy()
-                .map(operation -> new CopyPreparation(
-                        operation, gate, principal, reader.services(), reader.connections(), tracker));
+                .map(operation -> new CopyPreparation(operation, gate, principal, reader.services(), writers, tracker));
     }
 
     /** Makes the first check. Changes nothing, so it also runs in a dry run. */
-    static Checked<ErasureRun> plan(ErasureReader reader, CopyTracker tracker, String principal) {
+    static Checked<ErasureRun> plan(
+            ErasureReader reader, ServerWriters writers, CopyTracker tracker, String principal) {
         return reader.read(Optional.empty())
-                .map(facts -> new ErasureRun(reader, new ErasureGate(reader.erasure(), facts), tracker, principal))
+                .map(facts ->
+                        new ErasureRun(reader, writers, new ErasureGate(reader.erasure(), facts), tracker, principal))
                 .check(run -> run.copy.flatMap(CopyPreparation::checkHooks))
                 .check(run -> run.gate.checkPlan());
     }

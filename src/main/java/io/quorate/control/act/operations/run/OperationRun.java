@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
@@ -10,6 +11,7 @@ import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.AccountCheck;
@@ -60,10 +62,12 @@ final class OperationRun {
     private final SharedState shared;
     private final StepGuard leaderAndShutdownGuard;
     private final ServerLocks locks;
+    private final ServerWriters writers;
     private final ServerConnections connections;
     private final RequestDeduplicator deduplicator;
     private final CopyTracker copyTracker;
     private volatile boolean hasEnded;
+    private volatile StepGuard precedence = () -> Optional.of("the operation is still being planned");
 
     /**
      * The state shared by all operations of one node.
@@ -80,7 +84,15 @@ final class OperationRun {
         this.shared = shared;
         this.leaderAndShutdownGuard = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
         this.locks = new ServerLocks(services.log(), tasks);
-        this.connections = new ServerConnections(services.gateways());
+        this.writers = new ServerWriters(
+                services.gateways(),
+                services.tasks(),
+                new WriteClaim(
+                        WriteClaim.Kind.OPERATION,
+                        operation.name(),
+                        leaderAndShutdownGuard,
+                        () -> precedence.rejectionReason()));
+        this.connections = writers.readers();
         this.deduplicator =
                 new RequestDeduplicator(new RequestRegistry(services.log(), tasks, services.node()), request, tasks);
         this.copyTracker = new CopyTracker(operation, services, leaderAndShutdownGuard.and(locks));
@@ -265,7 +277,7 @@ final class OperationRun {
     private OperationReport checkAndRun(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
         Optional<Checked<ErasureRun>> checked = Erasure.in(operation, ready.plan())
                 .map(erasure -> new ErasureReader(erasure, services, connections, this::contextOf))
-                .map(reader -> ErasureRun.plan(reader, copyTracker, request.principal()));
+                .map(reader -> ErasureRun.plan(reader, writers, copyTracker, request.principal()));
         Optional<Refusal> refusal = checked.flatMap(Checked::refusal)
                 .or(() -> new DataChecks(probedTopology, connections, tasks).refusal(ready.plan()))
                 .or(() -> request.isDryRun()
@@ -301,17 +313,17 @@ final class OperationRun {
                         "repeat the dry run"));
             }
         }
+        precedence =
+                locks.and(new ClaimGuard(() -> obstacles(probedTopology, scope).findFirst()));
         Optional<Refusal> unprepared = erasure.flatMap(ErasureRun::prepare);
         if (unprepared.isPresent()) {
             return refused(unprepared.get());
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard = leaderAndShutdownGuard
-                .and(locks)
-                .and(new ClaimGuard(() -> obstacles(probedTopology, scope).findFirst()));
+        StepGuard guard = leaderAndShutdownGuard.and(precedence);
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
-        PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))
+        PlanReport report = new PlanExecutor(writers, tasks, new TagStateStore(services, probedTopology))
                 .run(ready.plan(), guard, this::onStep, erasure.isPresent() ? erasure.get() : Eraser.NONE);
         OperationReport.FinishedRun finishedRun =
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
@@ -344,7 +356,7 @@ final class OperationRun {
     }
 
     private void finish(OperationReport report) {
-        connections.close();
+        writers.close();
         NavigableSet<InstanceKey> changedServers = new TreeSet<>();
         if (report instanceof OperationReport.FinishedRun finishedRun) {
             finishedRun.report().all().forEach(steps -> changedServers.add(steps.key()));

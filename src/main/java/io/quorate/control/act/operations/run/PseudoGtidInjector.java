@@ -1,8 +1,11 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RegistrationChange.RecordInjectedPseudoGtid;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.pseudogtid.PseudoGtidPattern;
 import io.quorate.control.act.operations.plan.pseudogtid.PseudoGtidTarget;
 import io.quorate.model.Instance;
@@ -69,18 +72,25 @@ public final class PseudoGtidInjector {
     }
 
     private Writer newWriter(InstanceKey key) {
-        return new Writer(services.gateways().forOperations(key));
+        return new Writer(services.gateways()
+                .forChanges(
+                        key,
+                        new WriteClaim(
+                                WriteClaim.Kind.REPAIR,
+                                "Pseudo-GTID",
+                                LeaderLease.inAnyEpoch(services.log()),
+                                StepGuard.ALLOW_ALL)));
     }
 
     /** Writes to one primary. */
     private final class Writer {
 
-        private final ServerGateway connection;
+        private final ServerWriter connection;
         private final AtomicBoolean isBusy = new AtomicBoolean();
         private Optional<Instant> privilegeCheckedAt = Optional.empty();
         private Optional<Instant> warnedAt = Optional.empty();
 
-        Writer(ServerGateway connection) {
+        Writer(ServerWriter connection) {
             this.connection = connection;
         }
 

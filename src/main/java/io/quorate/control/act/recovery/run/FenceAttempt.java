@@ -1,8 +1,9 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.Plan;
@@ -26,7 +27,8 @@ public final class FenceAttempt {
     private final RecoveryServices services;
     private final Plan plan;
     private final InstanceKey server;
-    private final StepGuard guard;
+    private final StepGuard lease;
+    private final StepGuard isStillFenced;
     private final Consumer<String> timeline;
     private final Instant deadline;
 
@@ -35,7 +37,8 @@ public final class FenceAttempt {
         this.services = services;
         this.plan = plan;
         this.server = plan.servers().iterator().next();
-        this.guard = isNeitherRejoinedNorReleased() ? lease.and(this::reasonToStopFencing) : lease;
+        this.lease = lease;
+        this.isStillFenced = isNeitherRejoinedNorReleased() ? this::reasonToStopFencing : StepGuard.ALLOW_ALL;
         this.timeline = timeline;
         this.deadline = services.tasks().instant().plus(MAX_RETRY_DURATION);
     }
@@ -48,8 +51,9 @@ public final class FenceAttempt {
     public boolean run() {
         PlanReport report;
         try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(server, services.tasks());
-                ServerConnections connections = new ServerConnections(services.gateways())) {
-            report = new PlanExecutor(connections, services.tasks()).run(plan, guard, this::recordSuccess);
+                ServerWriters writers = services.writers(WriteClaim.Kind.FENCE, "fence", lease, isStillFenced)) {
+            report = new PlanExecutor(writers, services.tasks())
+                    .run(plan, lease.and(isStillFenced), this::recordSuccess);
         }
         // Stop if the plan succeeded or was interrupted. An interruption is not recorded, because a node that has lost
         // its leadership cannot write to the timeline.

@@ -3,6 +3,8 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.adapters.mysql.ScopedGateways;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Change;
@@ -13,6 +15,7 @@ import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.Plan;
@@ -60,7 +63,8 @@ public final class RecoveryContext implements AutoCloseable {
     private final Instant startedAt;
     private final StepJournal journal;
     private final ServerGateways gateways;
-    private final ServerConnections connections;
+    private final WriteClaim claim;
+    private final ServerWriters writers;
     private final FailedServerPing failedServerPing;
     private final PlanExecutor executor;
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
@@ -79,7 +83,8 @@ public final class RecoveryContext implements AutoCloseable {
         this.startedAt = tasks.instant();
         this.journal = new StepJournal(request.uid(), services.log(), tasks);
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
-        this.connections = new ServerConnections(gateways);
+        this.claim = new WriteClaim(WriteClaim.Kind.RECOVERY, request.uid(), lease, StepGuard.ALLOW_ALL);
+        this.writers = new ServerWriters(gateways, tasks, claim);
         this.failedServerPing = new FailedServerPing(
                 services.gateways().forProbing(request.failure().key()),
                 tasks,
@@ -88,7 +93,7 @@ public final class RecoveryContext implements AutoCloseable {
                         .flatMap(member -> member.observation().failure())
                         .filter(ProbeFailure::isUnreachable)
                         .isPresent());
-        this.executor = new PlanExecutor(connections, tasks, new LoweredTimeouts(services.log(), tasks));
+        this.executor = new PlanExecutor(writers, tasks, new LoweredTimeouts(services.log(), tasks));
     }
 
     public RecoveryRequest request() {
@@ -203,12 +208,22 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** The connections on which the recovery's plans run. */
     public ServerConnections connections() {
-        return connections;
+        return writers.readers();
+    }
+
+    /** For a change that is no step of a plan. */
+    public ServerWriter writerTo(InstanceKey server) {
+        return writers.to(server);
+    }
+
+    /** A separate connection for a change outside the recovery's thread. The caller closes it. */
+    public ServerWriter openWriter(InstanceKey server, Duration timeout) {
+        return gateways.forChanges(server, claim, timeout);
     }
 
     /** Connects in the background, so that the first plan finds open connections. */
     public void warmUp(Collection<InstanceKey> servers) {
-        connections.warmUp(servers, tasks);
+        writers.warmUp(servers, tasks);
     }
 
     /** The object that pings the failed server during this recovery. */
@@ -245,7 +260,7 @@ public final class RecoveryContext implements AutoCloseable {
      * Returns the topology with new observations of these servers, probed in parallel on the recovery's connections.
      */
     public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
-        return new TopologyProbe(connections, tasks, timeout).refresh(knownTopology, keys);
+        return new TopologyProbe(connections(), tasks, timeout).refresh(knownTopology, keys);
     }
 
     /**
@@ -323,7 +338,7 @@ public final class RecoveryContext implements AutoCloseable {
             });
         } finally {
             if (activeBackgroundRuns.decrementAndGet() == 0 && isClosed) {
-                connections.close();
+                writers.close();
             }
         }
     }
@@ -385,10 +400,10 @@ public final class RecoveryContext implements AutoCloseable {
     public void close() {
         isClosed = true;
         if (activeBackgroundRuns.get() == 0) {
-            connections.close();
+            writers.close();
         } else {
             // Close later: a step that is starting a replica still needs its connection to restore replica_net_timeout.
-            tasks.schedule(LAST_STEP_GRACE_PERIOD, connections::close);
+            tasks.schedule(LAST_STEP_GRACE_PERIOD, writers::close);
         }
         failedServerPing.close();
     }

@@ -4,10 +4,13 @@ import io.quorate.adapters.hooks.HookEvent;
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.hooks.HookValues;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.diagnose.policy.Policies;
 import io.quorate.model.FailureSummary;
 import java.time.InstantSource;
@@ -64,6 +67,11 @@ public record RecoveryServices(
                 activity,
                 votesAgainstFailure,
                 Audit.NONE);
+    }
+
+    /** Connections for changes under a new {@link WriteClaim}. The caller closes them. */
+    public ServerWriters writers(WriteClaim.Kind kind, String holder, StepGuard lease, StepGuard precedence) {
+        return new ServerWriters(gateways, tasks, new WriteClaim(kind, holder, lease, precedence));
     }
 
     public InstantSource clock() {

@@ -2,6 +2,8 @@ package io.quorate.control.diagnose.supervision.isolation;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.keys.RecoveryKeys;
@@ -183,7 +185,8 @@ public final class IsolationGuard {
     private void fence(Member member) {
         InstanceKey key = member.key();
         Instance lastKnownInstance = member.instance().orElseThrow();
-        try (ServerGateway server = services.gateways().withTimeout(key, READ_ONLY_TIMEOUT)) {
+        WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
+        try (ServerWriter server = services.gateways().forChanges(key, claim, READ_ONLY_TIMEOUT)) {
             // Read only the status: a full probe could hang on the binary log while commits wait for semi-sync.
             ReplicationStatus status = server.readStatus();
             if (!status.isReadOnly()) {
@@ -199,7 +202,7 @@ public final class IsolationGuard {
                 unconfirmedFences.putIfAbsent(key, status.isSemiSyncSource());
                 ForcedReadOnly.set(
                         server,
-                        services.gateways().forOperations(key),
+                        services.gateways().forChanges(key, claim),
                         /* superReadOnly= */ true,
                         READ_ONLY_TIMEOUT,
                         services.tasks());

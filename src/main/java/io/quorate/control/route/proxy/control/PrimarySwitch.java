@@ -1,6 +1,6 @@
 package io.quorate.control.route.proxy.control;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.text.Plurals;
@@ -135,7 +135,7 @@ final class PrimarySwitch implements RecoveryProxies {
                 .flatMap(address -> ProxyDefinition.parseAddress(address).stream())
                 .map(InstanceKey::host)
                 .toList();
-        try (ServerGateway server = recovery.gateways().withTimeout(formerPrimary, DISCONNECT_TIMEOUT)) {
+        try (ServerWriter server = recovery.openWriter(formerPrimary, DISCONNECT_TIMEOUT)) {
             int count = server.clients().disconnectFrom(hosts);
             recovery.record("closed " + Plurals.of(count, "connection") + " from the host of proxy " + proxy.name()
                     + " to " + formerPrimary);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus.State;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -42,7 +43,8 @@ class CloneRunnerTest {
     private Optional<String> runClone(Duration restartTimeout) throws ServerException {
         servers.server("db1").setClonePlugin(cloning);
         return new CloneRunner(
-                        servers.forOperations(Topologies.key("db1")),
+                        servers.forChanges(Topologies.key("db1"), TestClaims.CLAIM),
+                        servers.forChanges(Topologies.key("db1"), TestClaims.CLAIM),
                         new ManualTasks(),
                         restartTimeout,
                         Optional::empty)
@@ -109,7 +111,7 @@ class CloneRunnerTest {
     }
 
     /** Returns the prepared statuses in order. */
-    private final class ScriptedCloning implements Cloning {
+    private final class ScriptedCloning implements Cloning.Writer {
 
         private Optional<ServerException> cloneFailure = Optional.empty();
         private int failingStatusCallIndex = -1;

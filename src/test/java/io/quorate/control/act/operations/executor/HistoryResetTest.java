@@ -150,7 +150,7 @@ class HistoryResetTest {
     }
 
     /** A fake server that models only gtid_executed. */
-    private static final class FakeHistory implements TransactionHistory {
+    private static final class FakeHistory implements TransactionHistory.Writer {
 
         private GtidSet executed;
         private int setPurgedFailuresLeft;

@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -90,7 +91,9 @@ class PlanExecutorTest {
         progressLines.clear();
 
         PlanReport report = new PlanExecutor(
-                        new ServerConnections(servers), new ThreadTasks(threads, InstantSource.system()), store)
+                        new ServerWriters(servers, new ThreadTasks(threads, InstantSource.system()), TestClaims.CLAIM),
+                        new ThreadTasks(threads, InstantSource.system()),
+                        store)
                 .run(
                         Plan.of(Stage.of(
                                 "Start",
@@ -330,7 +333,8 @@ class PlanExecutorTest {
     }
 
     private PlanReport run(Plan plan, StepGuard guard) {
-        ServerConnections connections = new ServerConnections(servers);
+        ServerWriters connections =
+                new ServerWriters(servers, new ThreadTasks(threads, InstantSource.system()), TestClaims.CLAIM);
         return new PlanExecutor(
                         connections,
                         new ThreadTasks(threads, InstantSource.system()),

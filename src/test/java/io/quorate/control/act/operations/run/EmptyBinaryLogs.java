@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Empty, read-only binary logs; a base interface for test doubles. */
-public interface EmptyBinaryLogs extends BinaryLogs {
+public interface EmptyBinaryLogs extends BinaryLogs.Writer {
 
     @Override
     default List<BinaryLogFile> list() throws ServerException {

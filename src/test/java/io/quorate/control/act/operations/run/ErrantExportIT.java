@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.ClientPrograms;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -59,7 +59,7 @@ class ErrantExportIT {
     private static SandboxServer server;
 
     private final ClientPrograms programs = new ClientPrograms(server);
-    private final ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
+    private final ServerWriter gateway = MySqlFixture.operationsGateway(server.key());
     private final ErrantExport export = new ErrantExport(server.key(), gateway.binaryLogs());
     private final boolean isMariaDb;
 

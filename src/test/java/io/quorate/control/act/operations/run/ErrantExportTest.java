@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
@@ -44,9 +45,9 @@ class ErrantExportTest {
         loop.close();
     }
 
-    private BinaryLogs logs(SimServer server) {
+    private BinaryLogs.Writer logs(SimServer server) {
         return network.gateways("node", loop.environmentTasks())
-                .forOperations(server.key())
+                .forChanges(server.key(), TestClaims.CLAIM)
                 .binaryLogs();
     }
 

@@ -9,7 +9,7 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.Optional;
 
 /** The transaction history of a fake server, whose binary log always agrees with its replication position. */
-final class FakeHistory implements TransactionHistory {
+final class FakeHistory implements TransactionHistory.Writer {
 
     @Override
     public void continueSequenceNumbers() {}

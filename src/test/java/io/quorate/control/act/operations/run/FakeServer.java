@@ -68,7 +68,7 @@ public final class FakeServer {
     private boolean isOfflineMode;
     private Optional<ReplicationChannel> channelTemplate;
     private List<BusyClient> busyClients = List.of();
-    private Optional<Cloning> cloning = Optional.empty();
+    private Optional<Cloning.Writer> cloning = Optional.empty();
     private volatile long netTimeout = 47;
 
     FakeServer(Instance instance, boolean isUp) {
@@ -250,11 +250,11 @@ public final class FakeServer {
     }
 
     /** Without this call, the server has no clone plugin. */
-    public synchronized void setClonePlugin(Cloning plugin) {
+    public synchronized void setClonePlugin(Cloning.Writer plugin) {
         cloning = Optional.of(plugin);
     }
 
-    synchronized Cloning cloning() {
+    synchronized Cloning.Writer cloning() {
         return cloning.orElseThrow(() -> new UnsupportedOperationException(key + " has no clone plugin"));
     }
 

@@ -11,8 +11,10 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerLifecycle;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
@@ -111,7 +113,12 @@ public final class FakeServers implements ServerGateways {
     }
 
     @Override
-    public ServerGateway forOperations(InstanceKey key) {
+    public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
+        return forOperations(key);
+    }
+
+    @Override
+    public ServerWriter forOperations(InstanceKey key) {
         return new FakeGateway(server(key));
     }
 
@@ -120,7 +127,7 @@ public final class FakeServers implements ServerGateways {
         return forOperations(key);
     }
 
-    private final class FakeGateway implements ServerGateway {
+    private final class FakeGateway implements ServerWriter {
 
         private final FakeServer server;
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -306,28 +313,28 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public BinaryLogs binaryLogs() {
+        public BinaryLogs.Writer binaryLogs() {
             return new FakeBinaryLog(server);
         }
 
         @Override
-        public TransactionHistory history() {
+        public TransactionHistory.Writer history() {
             return new FakeHistory();
         }
 
         @Override
-        public ServerLifecycle lifecycle() {
+        public ServerLifecycle.Writer lifecycle() {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public Cloning cloning() {
+        public Cloning.Writer cloning() {
             return server.cloning();
         }
 
         @Override
-        public Clients clients() {
-            return new Clients() {
+        public Clients.Writer clients() {
+            return new Clients.Writer() {
                 @Override
                 public Optional<Blockage> findBlockage(boolean hasBacklog) {
                     return server.blockage();
@@ -366,8 +373,8 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public ChannelSettings channelSettings() {
-            return new ChannelSettings() {
+        public ChannelSettings.Writer channelSettings() {
+            return new ChannelSettings.Writer() {
                 @Override
                 public void setDelay(String channel, Duration delay) throws ServerException {
                     server.beginCall("setDelay " + delay.toSeconds());

@@ -2,10 +2,11 @@ package io.quorate.control.act.operations.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.executor.PlanExecutor;
-import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Position;
@@ -87,7 +88,9 @@ class ReturnToSourceTest {
                         new ReturnToSource(REPLICA, "", OLD_SOURCE, new Position.ExecutedBy(REPLICA, "")),
                         start));
         return new PlanExecutor(
-                        new ServerConnections(servers), new ThreadTasks(blockingExecutor, InstantSource.system()))
+                        new ServerWriters(
+                                servers, new ThreadTasks(blockingExecutor, InstantSource.system()), TestClaims.CLAIM),
+                        new ThreadTasks(blockingExecutor, InstantSource.system()))
                 .run(Plan.of(Stage.of("Move the replica", serverSteps)), StepGuard.ALLOW_ALL, step -> {})
                 .servers()
                 .get(0);

@@ -11,6 +11,8 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettingsFixtures;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
@@ -186,7 +188,7 @@ class RecoveryRunIT {
     /** Restarts the I/O threads, as a forced reconnect does; the replicas report an error a second later. */
     private void restartIoThreads(List<SandboxServer> replicas) throws ServerException {
         for (SandboxServer replica : replicas) {
-            try (ServerGateway gateway = gateways.forOperations(replica.key())) {
+            try (ServerWriter gateway = gateways.forChanges(replica.key(), TestClaims.CLAIM)) {
                 assertThat(gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                         .isFalse();
             }
@@ -306,7 +308,7 @@ class RecoveryRunIT {
     private List<GtidSet> receivedGtids(List<SandboxServer> replicas) throws ServerException {
         List<GtidSet> gtidSets = new ArrayList<>();
         for (SandboxServer replica : replicas) {
-            try (ServerGateway gateway = gateways.forOperations(replica.key())) {
+            try (ServerWriter gateway = gateways.forChanges(replica.key(), TestClaims.CLAIM)) {
                 ReplicationStatus status = gateway.readStatus();
                 status.executed().ifPresent(gtidSets::add);
                 status.channels().forEach(c -> c.retrievedGtids().ifPresent(gtidSets::add));
@@ -316,7 +318,7 @@ class RecoveryRunIT {
     }
 
     private GtidSet executedGtids(SandboxServer server) {
-        try (ServerGateway gateway = gateways.forOperations(server.key())) {
+        try (ServerWriter gateway = gateways.forChanges(server.key(), TestClaims.CLAIM)) {
             return gateway.readStatus().executed().orElseThrow();
         } catch (ServerException e) {
             throw new AssertionError(e);

@@ -8,8 +8,9 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.FleetChange;
@@ -150,7 +151,7 @@ class StuckReplicaTest {
     @Test
     void aPendingRepointDoesNotOverrideASourceSetByAnOperator() throws ServerException {
         failOverWithDb3RepointPending();
-        try (ServerGateway gateway = incident.servers.forOperations(key("db3"))) {
+        try (ServerWriter gateway = incident.servers.forChanges(key("db3"), TestClaims.CLAIM)) {
             gateway.stopReplication("", ReplicationThreads.BOTH);
             gateway.changeSource(
                     "", new SourceChange(key("db4"), SourceChange.Positioning.ORACLE_GTID, Optional.empty()));

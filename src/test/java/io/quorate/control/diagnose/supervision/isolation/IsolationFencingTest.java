@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.keys.Key;
@@ -164,7 +165,8 @@ class IsolationFencingTest {
     @CsvSource({"failover", "promotion by SQL", "not the leader", "already read-only", "damaged file"})
     void thePrimaryStaysReadOnlyIfReleasingTheFenceIsUnsafe(String cause) throws Exception {
         if (cause.equals("already read-only")) {
-            servers.forOperations(PRIMARY).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
+            servers.forChanges(PRIMARY, TestClaims.CLAIM)
+                    .setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
         }
         isolatePrimary();
         switch (cause) {
@@ -182,7 +184,7 @@ class IsolationFencingTest {
 
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
-        servers.forOperations(PRIMARY).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
+        servers.forChanges(PRIMARY, TestClaims.CLAIM).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
         new UncommittedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         endPartitionAndRestartNode();
@@ -225,7 +227,7 @@ class IsolationFencingTest {
 
     private void promoteBySql() throws ServerException {
         servers.server("db2").makeReachable();
-        ServerGateway replica = servers.forOperations(Topologies.key("db2"));
+        ServerWriter replica = servers.forChanges(Topologies.key("db2"), TestClaims.CLAIM);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
         replica.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);

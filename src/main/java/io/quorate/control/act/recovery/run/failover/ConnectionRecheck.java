@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.run.IntentWriter;
@@ -125,7 +126,7 @@ final class ConnectionRecheck {
     }
 
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */
-    private boolean reconnect(ServerGateway server, Replica replica) throws ServerException {
+    private boolean reconnect(ServerWriter server, Replica replica) throws ServerException {
         BooleanSupplier hasLease = () -> context.lease().rejectionReason().isEmpty();
         return new LoweredTimeouts(context.services().log(), context.tasks())
                 .runWithSavedTimeout(
@@ -135,11 +136,11 @@ final class ConnectionRecheck {
     }
 
     private interface ServerCheck {
-        boolean test(ServerGateway server) throws ServerException;
+        boolean test(ServerWriter server) throws ServerException;
     }
 
     private Optional<Boolean> runCheck(Replica replica, ServerCheck check) {
-        ServerGateway server = context.connections().to(replica.key());
+        ServerWriter server = context.writerTo(replica.key());
         try (ReplyTimeout replyTimeout = ReplyTimeout.watch(List.of(server), context.tasks())) {
             return Optional.of(check.test(server));
         } catch (ServerException e) {

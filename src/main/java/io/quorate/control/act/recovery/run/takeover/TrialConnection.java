@@ -3,10 +3,14 @@ package io.quorate.control.act.recovery.run.takeover;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.control.act.operations.executor.ClaimGuard;
+import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ReplicationCompatibility;
@@ -53,7 +57,11 @@ final class TrialConnection {
         InstanceKey primary = pair.primary().key();
         InstanceKey target = pair.target().key();
         ChannelSettings settings = servers.to(target).channelSettings();
-        try {
+        try (ServerWriters writers = services.writers(
+                WriteClaim.Kind.REPAIR,
+                ChannelSettings.TRIAL_CHANNEL,
+                LeaderLease.acquire(services.log()),
+                ClaimGuard.unlessRecovering(services.log(), primary))) {
             Optional<ReplicationCredentials> credentials =
                     settings.readCredentials(pair.targetChannel().name());
             if (credentials.isEmpty()) {
@@ -61,7 +69,7 @@ final class TrialConnection {
             }
             Map<ChannelOption, String> options =
                     settings.readOptions(pair.targetChannel().name());
-            ServerGateway server = servers.to(primary);
+            ServerWriter server = writers.to(primary);
             Optional<String> failure = new LoweredTimeouts(services.log(), services.tasks())
                     .runWithSavedTimeout(
                             server,

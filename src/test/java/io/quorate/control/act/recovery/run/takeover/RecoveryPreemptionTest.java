@@ -5,7 +5,8 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
@@ -108,7 +109,7 @@ class RecoveryPreemptionTest {
     @Test
     void aPrimaryThatWasReplacedDuringTheWaitIsNotReplacedAgain() {
         registerRecoveryOfEarlierLeader(() -> {
-            try (ServerGateway db2 = fixture.servers.forOperations(key("db2"))) {
+            try (ServerWriter db2 = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
                 db2.stopReplication("", ReplicationThreads.BOTH);
                 db2.resetReplication("");
                 db2.setReadOnly(false, false);

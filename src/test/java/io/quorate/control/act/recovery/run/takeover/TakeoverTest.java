@@ -5,7 +5,8 @@ import static io.quorate.control.act.recovery.run.takeover.TakeoverFixture.resul
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestClaims;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
@@ -336,7 +337,7 @@ class TakeoverTest {
     @Test
     void aTakeoverFailsIfThePrimaryBecomesReadOnlyDuringAHook() {
         fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> {
-            try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
+            try (ServerWriter connection = fixture.servers.forChanges(key("db1"), TestClaims.CLAIM)) {
                 connection.setReadOnly(true, false);
             } catch (ServerException e) {
                 throw new AssertionError(e);
@@ -565,7 +566,7 @@ class TakeoverTest {
     }
 
     private void setPrimaryReadOnly(FakeServer primary) {
-        try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
+        try (ServerWriter connection = fixture.servers.forChanges(key("db1"), TestClaims.CLAIM)) {
             connection.setReadOnly(true, false);
         } catch (ServerException e) {
             throw new AssertionError(e);
@@ -595,7 +596,7 @@ class TakeoverTest {
     void aFormerLeaderKeepsThePrimaryReadOnlyIfTheTargetIsAlreadyWritable() {
         fixture.servers.server("db1").beforeCall("setReadOnly", () -> {
             fixture.log.loseLeadership();
-            try (ServerGateway connection = fixture.servers.forOperations(key("db2"))) {
+            try (ServerWriter connection = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
                 connection.setReadOnly(false, false);
             } catch (ServerException e) {
                 throw new AssertionError(e);

@@ -1,0 +1,145 @@
+package io.quorate.adapters.mysql;
+
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A gateway that can also change its server. It exists only with a {@link WriteClaim}, and sends a change only on a session
+ * that {@link WriterSessions} has admitted under that claim.
+ *
+ * <p>A changing statement is sent at most once. A server that has restarted since this gateway first reached it is made writable
+ * only after a {@link #probe}.
+ */
+public interface ServerWriter extends ServerGateway {
+
+    /** Has the session admitted now, which saves the first change a round trip. */
+    default void admit() throws ServerException {}
+
+    /** The server's ID of the open session. Does not block. */
+    default OptionalLong sessionId() {
+        return OptionalLong.empty();
+    }
+
+    /** Starts both threads of the channel. The SQL thread stops at these coordinates of the source's binary log. */
+    void startUntil(String channel, BinlogCoordinates until) throws ServerException;
+
+    /** Stops the given threads of the channel. Stopping a stopped thread is not an error. */
+    void stopReplication(String channel, ReplicationThreads threads) throws ServerException;
+
+    void startReplication(String channel, ReplicationThreads threads) throws ServerException;
+
+    /**
+     * Starts both threads with {@code replica_net_timeout} lowered from a minute to
+     * {@value #SHORT_CONNECT_TIMEOUT_SECONDS} seconds, so that the I/O thread can be stopped again if the source hangs.
+     * Uses the normal timeout if Quorate's account may not set the variable.
+     */
+    void startReplicationWithShortTimeout(String channel) throws ServerException;
+
+    /**
+     * Makes the channel's I/O thread reconnect to its source. This is harmless for a healthy source and reveals a hung
+     * or dead one.
+     *
+     * @param timeout how long the source may take to respond; whole seconds, at least one
+     * @param mayStart asked after each stop of the thread, which can take a minute. If false, the thread stays stopped
+     * @return whether the thread has connected
+     */
+    boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) throws ServerException;
+
+    /** Restores {@code replica_net_timeout} if an interrupted call on this gateway left it lowered. */
+    default void restoreNetTimeout() throws ServerException {}
+
+    /** Sets {@code replica_net_timeout} to the original value if it still has the lowered one. Both are in seconds. */
+    void restoreNetTimeout(long lowered, long original) throws ServerException;
+
+    /**
+     * Tests whether this server can log in to the given source. The test uses a temporary channel that receives no
+     * events and is removed afterwards.
+     *
+     * @return why this server could not replicate from that source; empty if it could
+     */
+    Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException;
+
+    /** Points the stopped channel at another source. Credentials and TLS settings are unchanged. */
+    void changeSource(String channel, SourceChange change) throws ServerException;
+
+    /** Runs {@code RESET REPLICA ALL} for the channel, which must be stopped. */
+    void resetReplication(String channel) throws ServerException;
+
+    /**
+     * Sets the server read-only or makes it writable. {@code withSuperReadOnly} also sets {@code super_read_only}.
+     * Making the server writable always clears both variables, {@code super_read_only} first.
+     *
+     * @param lockWaitTimeout how long setting read-only may wait for other sessions' statements, commits and table
+     *     locks before the server aborts the statement; whole seconds, at least one
+     */
+    void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
+
+    /** Uses a lock wait timeout of 30 seconds. */
+    default void setReadOnly(boolean readOnly, boolean withSuperReadOnly) throws ServerException {
+        setReadOnly(readOnly, withSuperReadOnly, Duration.ofSeconds(30));
+    }
+
+    /**
+     * Enables or disables the source side of semi-sync. Without the plugin, disabling does nothing and enabling fails.
+     */
+    void setSemiSyncSource(boolean enabled) throws ServerException;
+
+    /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */
+    void setSemiSyncReplica(boolean enabled) throws ServerException;
+
+    /** Installs whichever of the two semi-sync plugins is missing. MariaDB has both built in. */
+    void loadSemiSyncPlugins() throws ServerException;
+
+    /**
+     * Limits to {@link #SEMI_SYNC_STOP_WAIT} how long a semi-sync replica waits for a hung source when its I/O thread
+     * stops. Only MariaDB has such a wait: it connects to the source to end its binlog dump thread.
+     */
+    default void limitSemiSyncStopWait() throws ServerException {}
+
+    /** Sets how the source side of semi-sync waits; does not enable it. */
+    void configureSemiSync(SemiSyncSettings settings) throws ServerException;
+
+    /**
+     * Enables these events on a writable server and starts the event scheduler. If the scheduler was off, all other
+     * enabled events are disabled first, so that starting the scheduler does not make them run.
+     */
+    void enableEvents(List<ScheduledEvents.Name> events) throws ServerException;
+
+    /**
+     * Sets these events to {@code DISABLE ON REPLICA}. {@code super_read_only} is cleared for the duration of the
+     * change; {@code read_only} stays set.
+     */
+    void disableEvents(List<ScheduledEvents.Name> events) throws ServerException;
+
+    /** Runs {@code KILL QUERY}, which keeps the connection open. An idle connection is not an error. */
+    void killQuery(long connectionId) throws ServerException;
+
+    @Override
+    BinaryLogs.Writer binaryLogs();
+
+    @Override
+    TransactionHistory.Writer history();
+
+    @Override
+    ChannelSettings.Writer channelSettings();
+
+    @Override
+    Clients.Writer clients();
+
+    @Override
+    Cloning.Writer cloning();
+
+    @Override
+    ServerLifecycle.Writer lifecycle();
+}

@@ -1,0 +1,50 @@
+package io.quorate.adapters.mysql;
+
+import java.util.Optional;
+
+/**
+ * The right of one piece of work to change servers.
+ *
+ * @param holder names the work: a recovery's UID, or else a description
+ * @param lease rejects once the node no longer leads
+ * @param precedence rejects once the work must yield to other work
+ */
+public record WriteClaim(Kind kind, String holder, Check lease, Check precedence) {
+
+    public enum Kind {
+        RECOVERY,
+        OPERATION,
+        JOB,
+        REPAIR,
+        /** A forced reconnect gathers the evidence for a failover, so it yields only to the recovery of its own source. */
+        RECONNECT,
+        /** Only keeps clients from writing, and so yields to no other work. */
+        FENCE,
+        /** See {@link WriteClaim#withoutLeader}. */
+        WITHOUT_LEADER
+    }
+
+    /** Called from any thread, and must not block. */
+    @FunctionalInterface
+    public interface Check {
+        /** Why the work must not change a server now; empty if it may. */
+        Optional<String> rejectionReason();
+    }
+
+    /** For {@code quorate prepare}, and for the fence in an isolated data center. No leader ends the sessions of this claim. */
+    public static WriteClaim withoutLeader(String holder) {
+        return new WriteClaim(Kind.WITHOUT_LEADER, holder, Optional::empty, Optional::empty);
+    }
+
+    public boolean needsAdmission() {
+        return kind != Kind.WITHOUT_LEADER;
+    }
+
+    public WriteClaim asFence() {
+        return new WriteClaim(Kind.FENCE, holder, lease, Optional::empty);
+    }
+
+    Optional<String> rejectionReason() {
+        return lease.rejectionReason().or(precedence::rejectionReason);
+    }
+}

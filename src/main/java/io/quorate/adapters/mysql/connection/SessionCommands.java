@@ -1,0 +1,135 @@
+package io.quorate.adapters.mysql.connection;
+
+import io.quorate.adapters.mysql.SessionActivity;
+import io.quorate.adapters.mysql.WriterSessions;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SqlErrors;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks a session with one of a few named locks, whose holders any account can list. A session takes only one lock, because
+ * before MySQL 5.7 a second would release the first. A server that has no named locks, such as a binlog server or a strict
+ * Galera node, gets unmarked sessions.
+ */
+public final class SessionCommands implements WriterSessions.Commands<SQLException> {
+
+    private static final int LOCK_COUNT = 16;
+    private static final String MARK =
+            "SELECT CASE " + forEachLock("WHEN GET_LOCK('%s', 0) THEN 1", " ") + " ELSE 0 END";
+    private static final String LIST_MARKED = "SELECT CONCAT_WS(',', " + forEachLock("IS_USED_LOCK('%s')", ", ") + ")";
+
+    /** The handshake has room for only 32 bits of MariaDB's longer IDs. */
+    private static final long ID_MASK = 0xFFFF_FFFFL;
+
+    /** "Unknown error", with which Percona XtraDB Cluster refuses, and "not supported". */
+    private static final Set<Integer> UNSUPPORTED_ERRORS = Set.of(1105, 1235);
+
+    /** The session has ended, or belongs to an account whose sessions this one may not kill. */
+    private static final Set<Integer> NOT_KILLED_ERRORS = Set.of(1094, 1095);
+
+    private static final Pattern INTERRUPTIBLE =
+            Pattern.compile("\\s*(SELECT|SHOW|STOP|SET (GLOBAL (super_)?read_only|SESSION lock_wait_timeout))\\b");
+
+    private final Session session;
+    private Map<Long, Row> processes = Map.of();
+
+    public SessionCommands(Session session) {
+        this.session = session;
+    }
+
+    private static String forEachLock(String format, String separator) {
+        return IntStream.range(0, LOCK_COUNT)
+                .mapToObj(number -> format.replace("%s", "quorate.writer." + number))
+                .collect(Collectors.joining(separator));
+    }
+
+    @Override
+    public long sessionId() {
+        return session.id() & ID_MASK;
+    }
+
+    @Override
+    public boolean mark() throws SQLException {
+        return !queryLocks(MARK).equals("0");
+    }
+
+    @Override
+    public Set<Long> listMarked() throws SQLException {
+        return Stream.of(queryLocks(LIST_MARKED).split(","))
+                .filter(id -> id.matches("\\d{1,18}"))
+                .map(id -> Long.parseLong(id) & ID_MASK)
+                .collect(Collectors.toSet());
+    }
+
+    private String queryLocks(String sql) throws SQLException {
+        try {
+            return Row.firstOf(session.query(sql)).orElse("");
+        } catch (SQLException e) {
+            if (SqlErrors.isUnknownToServer(e) || UNSUPPORTED_ERRORS.contains(e.getErrorCode())) {
+                return "";
+            }
+            throw e;
+        }
+    }
+
+    /** Returns nothing if the server does not list this session, as behind a proxy with IDs of its own. */
+    @Override
+    public Map<Long, SessionActivity> readActivities(Set<Long> sessionIds) throws SQLException {
+        // Not information_schema.processlist, which MySQL 8 builds on a volume that may have stalled.
+        processes = session.query("SHOW PROCESSLIST").stream()
+                .collect(Collectors.toMap(
+                        row -> row.numberOrZero("id") & ID_MASK, row -> row, (first, second) -> second));
+        return processes.containsKey(sessionId())
+                ? sessionIds.stream().collect(Collectors.toMap(id -> id, id -> activityOf(processes.get(id & ID_MASK))))
+                : Map.of();
+    }
+
+    private static SessionActivity activityOf(@Nullable Row process) {
+        if (process == null) {
+            return SessionActivity.GONE;
+        }
+        String command = process.textOrEmpty("command");
+        if (command.equals("Sleep")) {
+            return SessionActivity.IDLE;
+        }
+        return !command.equals("Killed")
+                        && INTERRUPTIBLE.matcher(process.textOrEmpty("info")).lookingAt()
+                ? SessionActivity.INTERRUPTIBLE
+                : SessionActivity.UNINTERRUPTIBLE;
+    }
+
+    /** The session must be one that {@link #readActivities} has found. */
+    @Override
+    public void kill(long sessionId) throws SQLException {
+        try {
+            session.query(
+                    "KILL " + Objects.requireNonNull(processes.get(sessionId)).numberOrZero("id"));
+        } catch (SQLException e) {
+            if (!NOT_KILLED_ERRORS.contains(e.getErrorCode())) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public Duration pause(Duration time) throws SQLException {
+        long startedAt = System.nanoTime();
+        session.query("SELECT SLEEP(" + time.toMillis() / 1000.0 + ")");
+        return Duration.ofNanos(System.nanoTime() - startedAt);
+    }
+
+    @Override
+    public SQLException refusal(String reason) {
+        return SqlErrors.notAdmitted(reason);
+    }
+}

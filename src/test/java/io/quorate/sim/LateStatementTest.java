@@ -1,0 +1,102 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each statement of a failover and of a takeover is in turn lost or delayed, in a lossless cluster under load. */
+class LateStatementTest {
+
+    private static final Duration DELAY = Duration.ofSeconds(8);
+
+    private enum Fault {
+        LOST_REPLY,
+        DELAYED,
+        DELAYED_AND_LEADER_DIES
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, true, LOST_REPLY",
+        "MARIADB, true, DELAYED",
+        "MYSQL, true, DELAYED_AND_LEADER_DIES",
+        "MARIADB, true, DELAYED_AND_LEADER_DIES",
+        "MARIADB, false, LOST_REPLY",
+        "MYSQL, false, DELAYED",
+        "MYSQL, false, DELAYED_AND_LEADER_DIES",
+        "MARIADB, false, DELAYED_AND_LEADER_DIES"
+    })
+    void writesResumeWithinTenSeconds(Flavor flavor, boolean isFailover, Fault fault) {
+        int number = 1;
+        while (disturb(flavor, isFailover, fault, number)) {
+            number++;
+        }
+        assertThat(number).isGreaterThan(10);
+    }
+
+    /** Returns whether the role change has that many statements. */
+    private static boolean disturb(Flavor flavor, boolean isFailover, Fault fault, int number) {
+        AtomicInteger remaining = new AtomicInteger(number);
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.addLoad(Duration.ofMillis(200));
+            sim.network().setStatementDelay(DELAY);
+            sim.start();
+            sim.await(
+                    "the guarantee",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+            sim.sleep(Duration.ofSeconds(6));
+            LosslessChecks commits = new LosslessChecks(sim);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.claim().kind() == WriteClaim.Kind.RECOVERY
+                                    && remaining.decrementAndGet() == 0,
+                            () -> {
+                                if (fault == Fault.DELAYED_AND_LEADER_DIES) {
+                                    sim.faults()
+                                            .runAfter(
+                                                    Duration.ofMillis(1),
+                                                    () -> sim.faults().crashLeader(Duration.ofSeconds(1)));
+                                }
+                            });
+            sim.faults()
+                    .onStatement(
+                            statement -> remaining.get() == 0,
+                            fault == Fault.LOST_REPLY ? StatementOutcome.LOSE_REPLY : StatementOutcome.DELAY);
+
+            if (isFailover) {
+                sim.faults().kill("db1");
+            } else {
+                var unused = sim.takeOver("db1", Optional.of("db2"));
+            }
+            sim.sleep(Duration.ofSeconds(10));
+
+            List<SimServer> writers =
+                    sim.servers().stream().filter(SimServer::isWritable).toList();
+            assertThat(writers)
+                    .as("writers after a fault at statement %d", number)
+                    .hasSize(1);
+            Write write = sim.network().addClient("application").write(writers.get(0));
+            assertThat(sim.waitUntil(write::isAcknowledged, Duration.ofMillis(100)))
+                    .isTrue();
+            sim.settle();
+            commits.check();
+            assertThat(sim.servers())
+                    .filteredOn(server -> server.isUp() && !server.isWritable())
+                    .allMatch(SimServer::isReplicating);
+        });
+        return remaining.get() == 0;
+    }
+}

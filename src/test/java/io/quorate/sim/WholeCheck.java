@@ -1,0 +1,170 @@
+package io.quorate.sim;
+
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.model.IncompleteData;
+import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
+import io.quorate.sim.server.SimServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Heals one cluster's faults and checks {@link Invariant#WHOLE}. Only the servers' data and the operator's choices can excuse
+ * a defect. That Quorate has reported the defect is necessary, and never sufficient.
+ */
+final class WholeCheck {
+
+    private static final List<String> UNFINISHED_WORK_TAGS =
+            List.of(StatementChecks.RECONNECT_TAG, OriginalNetTimeout.TAG, IsolationFence.TAG, PendingUndo.TAG);
+
+    private final Simulation sim;
+    private final Faults faults;
+    private final ScenarioCluster cluster;
+    private final CheckedCluster checked;
+
+    WholeCheck(Simulation sim, ScenarioCluster cluster) {
+        this.sim = sim;
+        this.faults = sim.faults();
+        this.cluster = cluster;
+        this.checked = cluster.checked();
+    }
+
+    /** Blocks until the cluster is whole, or rightly waits for a person. */
+    void healAndAwait() {
+        sim.traceSetup(cluster.name() + ": all faults heal");
+        checked.servers().forEach(server -> faults.endOutage(server.name()));
+        long deadline = sim.clock().nanoTime() + sim.invariants().settleTimeoutNanos();
+        for (Optional<String> defect = findDefect(); defect.isPresent(); defect = findDefect()) {
+            if (sim.clock().nanoTime() > deadline) {
+                throw new InvariantViolation(
+                        Invariant.WHOLE,
+                        defect.get() + ": " + cluster.describeServers() + "; findings: "
+                                + cluster.findings()
+                                        .map(Finding::code)
+                                        .distinct()
+                                        .toList());
+            }
+            sim.sleep(Duration.ofSeconds(1));
+        }
+    }
+
+    private Optional<String> findDefect() {
+        if (sim.leader().isEmpty() || !checked.runningRecoveries().isEmpty()) {
+            return Optional.of("a recovery is running, or there is no leader");
+        }
+        List<SimServer> writers =
+                checked.servers().stream().filter(SimServer::isWritable).toList();
+        if (writers.isEmpty()) {
+            return needsPersonToOpen(cluster.primary()) && hasCriticalFinding()
+                    ? Optional.empty()
+                    : Optional.of("no server is writable");
+        }
+        if (writers.size() > 1) {
+            return Optional.of("several servers are writable");
+        }
+        SimServer primary = writers.get(0);
+        if (primary.source().isPresent()) {
+            return Optional.of("the primary has a source");
+        }
+        for (SimServer server : checked.servers()) {
+            Optional<String> defect = (server == primary || follows(server, primary))
+                    ? findChangedSetting(server)
+                    : explainAbsence(server, primary);
+            if (defect.isPresent()) {
+                return defect;
+            }
+        }
+        return cluster.canCommit() || (lacksAcknowledgers(primary) && hasCriticalFinding())
+                ? Optional.empty()
+                : Optional.of("clients cannot commit");
+    }
+
+    /** A restarted primary is the operator's if the policy says so, or if opening it would give up another server's rows. */
+    private boolean needsPersonToOpen(SimServer primary) {
+        boolean hasRestarted = faults.outages(primary).stream().anyMatch(period -> period.outage.needsRestart());
+        return hasRestarted
+                && (!checked.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
+                        || faults.hasLostData(primary)
+                        || checked.servers().stream()
+                                .allMatch(server -> server == primary || needsPersonToAttach(server, primary))
+                        || cluster.findings()
+                                .anyMatch(finding -> finding.is(FindingCode.FAILOVER_OFF)
+                                        || finding.is(FindingCode.RECOVERY_UNACKNOWLEDGED)));
+    }
+
+    private boolean follows(SimServer server, SimServer primary) {
+        Optional<SimServer> source = server.source().flatMap(sim.network()::find);
+        return server.isReplicating()
+                && source.filter(other -> other == primary || other.source().isPresent())
+                        .isPresent();
+    }
+
+    private Optional<String> explainAbsence(SimServer server, SimServer primary) {
+        if (!needsPersonToAttach(server, primary)) {
+            return Optional.of("the sound server " + server + " does not follow " + primary);
+        }
+        return faults.wasStopped(server)
+                        || cluster.findings()
+                                .anyMatch(finding -> finding.server().equals(Optional.of(server.key())))
+                ? Optional.empty()
+                : Optional.of("no finding names " + server);
+    }
+
+    private boolean needsPersonToAttach(SimServer server, SimServer primary) {
+        boolean isUnsound = !primary.heldWrites().containsAll(server.heldWrites())
+                || server.isApplierBroken()
+                || hasLostOwnWrites(server, primary)
+                || sim.tags(server.name()).containsKey(PendingCopy.TAG)
+                || sim.tags(server.name()).containsKey(IncompleteData.TAG);
+        boolean isLeftOutByPolicy =
+                checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("never")
+                        && (checked.hasBeenPrimary(server) || faults.hadOutage(server, 0))
+                        && sim.state()
+                                .recoveries()
+                                .serverStatuses()
+                                .of(server.key())
+                                .filter(ServerStatus::isUnresolved)
+                                .isPresent();
+        return isUnsound || isLeftOutByPolicy || faults.wasStopped(server);
+    }
+
+    /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */
+    private boolean hasLostOwnWrites(SimServer server, SimServer primary) {
+        return faults.hasLostData(server)
+                && sim.network().writes().stream()
+                        .anyMatch(write ->
+                                write.server() == server && primary.hasRowOf(write) && !server.hasRowOf(write));
+    }
+
+    private Optional<String> findChangedSetting(SimServer server) {
+        if (server.isOffline() || server.isNetTimeoutLowered()) {
+            return Optional.of(server + " keeps offline_mode or a lowered replica_net_timeout");
+        }
+        return UNFINISHED_WORK_TAGS.stream()
+                // This tag means nothing on a server without a source.
+                .filter(tag -> server.source().isPresent() || !tag.equals(StatementChecks.RECONNECT_TAG))
+                .filter(sim.tags(server.name())::containsKey)
+                .findFirst()
+                .map(tag -> server + " keeps the tag " + tag);
+    }
+
+    /** Whether commits wait as the operator has configured: by the declared durability, or by the servers' own settings. */
+    private boolean lacksAcknowledgers(SimServer primary) {
+        return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                ? cluster.hasLeftoverSemiSync()
+                        || checked.servers().stream().anyMatch(server -> server != primary && !follows(server, primary))
+                : checked.blocksWrites() && !checked.canAcknowledge(primary, cluster.replicas());
+    }
+
+    private boolean hasCriticalFinding() {
+        return cluster.findings().anyMatch(finding -> finding.severity() == FindingSeverity.CRITICAL);
+    }
+}
