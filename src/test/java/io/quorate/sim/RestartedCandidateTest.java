@@ -123,4 +123,24 @@ class RestartedCandidateTest {
             assertSemiSyncCommit(sim, "db2");
         });
     }
+
+    @Test
+    void aCandidateThatCannotBeReadIsNotMadeWritable() {
+        Simulation.run(sim -> {
+            start(sim, /* isManaged= */ false);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_SEMI_SYNC
+                                    && statement.text().endsWith("source_enabled = true"),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().beginOutage("db2", Faults.Outage.HANG)));
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            sim.faults().endOutage("db2");
+            assertThat(sim.server("db2").isWritable()).isFalse();
+        });
+    }
 }

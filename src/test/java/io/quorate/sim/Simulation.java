@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.Configuration;
 import io.quorate.config.WarmUpConfiguration;
 import io.quorate.config.keys.Key;
@@ -486,6 +487,11 @@ public final class Simulation {
     /** The simulated time, and timers for actions that do not block. */
     public SimTasks clock() {
         return loop.environmentTasks();
+    }
+
+    /** For product code that a script runs outside any node. Unlike those of {@link #clock}, these tasks may block. */
+    public Tasks newProcess(String name) {
+        return loop.newProcess(name);
     }
 
     SimRaft raft() {

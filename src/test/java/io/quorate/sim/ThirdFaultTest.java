@@ -48,6 +48,7 @@ class ThirdFaultTest {
     @ValueSource(booleans = {false, true})
     void aRollbackDoesNotMakeARestartedPrimaryWritableWithoutSemiSync(boolean leaderCrashes) {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             start(sim);
             sim.faults().beforeStatement(on("db1", Kind.SET_READ_ONLY), () -> {
@@ -137,6 +138,7 @@ class ThirdFaultTest {
     @Test
     void aPrimaryThatCameBackTooLateIsRestoredAlthoughAnotherCandidateIsLeft() {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.addCluster("db1", "db2", "db3");
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);

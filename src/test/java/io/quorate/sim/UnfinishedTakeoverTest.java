@@ -150,7 +150,7 @@ class UnfinishedTakeoverTest {
         });
     }
 
-    /** The paused node rolls its own takeover back when it resumes, which makes db1 writable. */
+    /** The paused node tries to roll its own takeover back when it resumes, but the next leader has killed its session. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDeposedLeadersRollbackCannotMeetTheNextChangeOfRoles(boolean isForced) {
@@ -183,7 +183,8 @@ class UnfinishedTakeoverTest {
             sim.await(
                     isForced ? sim.forceFailover("db1", Optional.of("db2")) : sim.takeOver("db1", Optional.of("db2")));
 
-            assertThat(switches.get(0).node()).as("the rollback comes first").isEqualTo(firstLeader);
+            sim.sleep(Duration.ofSeconds(10));
+            assertThat(switches).isNotEmpty().extracting(Statement::node).doesNotContain(firstLeader);
             assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
         });
     }
@@ -209,6 +210,7 @@ class UnfinishedTakeoverTest {
     @Test
     void anOldPrimaryThatRestartsWritableIsSetReadOnlyWhileTheTakeoverStillRuns() {
         Simulation.run(sim -> {
+            sim.network().hideSessions();
             sim.addCluster("db1", "db2");
             sim.start();
             sim.faults()

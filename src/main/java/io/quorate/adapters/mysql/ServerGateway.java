@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,6 +69,11 @@ public interface ServerGateway extends AutoCloseable {
      * the source's probe. A failed optional query leaves its values unknown; a failed required query throws.
      */
     Instance probe() throws ServerException;
+
+    /** The {@link ServerIdentity#id}. An implementation may remember it for as long as the connection lasts. */
+    default String readServerId() throws ServerException {
+        return ServerIdentity.of(probe()).id();
+    }
 
     /** How long the server has been running. An implementation may answer while the server is too busy for a probe. */
     default Duration uptime() throws ServerException {

@@ -58,6 +58,10 @@ final class Connection {
     private @Nullable ServerSession session;
     private WriterSessions.@Nullable Admission admission;
     private boolean needsSweep;
+
+    /** The process that was last probed, or else first reached. */
+    private int knownIncarnation = CLOSED;
+
     private boolean hasSentChange;
     private boolean isBusy;
     private boolean isPolling;
@@ -200,6 +204,9 @@ final class Connection {
 
     void executeBlocking(Statement.Kind kind, String text, BlockingChange change) throws ServerException {
         admit();
+        if (kind == Statement.Kind.MAKE_WRITABLE && knownIncarnation != sessionServerIncarnation) {
+            throw SimServer.exception(ProbeFailure.Kind.SERVER_ERROR, 0, key + " has restarted since it was checked");
+        }
         Request request = new Request(kind, text, change);
         Optional<WriterSessions.Admission> admitted = Optional.ofNullable(admission);
         admitted.ifPresent(open -> open.setChanging(true));
@@ -383,6 +390,16 @@ final class Connection {
         return target;
     }
 
+    /** Keeps the session busy with a query. */
+    void hangUntil(SimServer server, long endNanos) throws ServerException {
+        if (now() < endNanos) {
+            StatementExecution query = new StatementExecution();
+            Objects.requireNonNull(session).begin(null, query);
+            eventQueue.applyChange(() -> server.schedule(endNanos - eventQueue.now(), query::succeed));
+            awaitReply(server, query::isDone);
+        }
+    }
+
     private void awaitReply(SimServer target, BooleanSupplier isReady) throws ServerException {
         int expectedIncarnation = sessionServerIncarnation;
         awaitOrFail(
@@ -426,10 +443,17 @@ final class Connection {
         if (sessionServerIncarnation != target.incarnation() || isKilled()) {
             endSession();
             session = new ServerSession(target);
+            if (knownIncarnation == CLOSED) {
+                knownIncarnation = target.incarnation();
+            }
             sessionServerIncarnation = target.incarnation();
             binlogStart = Optional.empty();
             gateways.openConnections.add(this);
         }
+    }
+
+    void acceptProcess() {
+        knownIncarnation = sessionServerIncarnation;
     }
 
     boolean isOpen() {

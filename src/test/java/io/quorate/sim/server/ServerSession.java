@@ -25,7 +25,8 @@ final class ServerSession {
         server.sessions.put(id, this);
     }
 
-    void begin(Statement.Kind newKind, StatementExecution newExecution) {
+    /** @param newKind null for a query */
+    void begin(Statement.@Nullable Kind newKind, StatementExecution newExecution) {
         kind = newKind;
         execution = newExecution;
     }

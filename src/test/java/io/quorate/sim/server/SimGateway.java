@@ -19,6 +19,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Collections;
@@ -105,7 +106,18 @@ public final class SimGateway implements ServerWriter {
         return connection.read(this::probe);
     }
 
+    @Override
+    public String readServerId() throws ServerException {
+        return connection.read(server -> ServerIdentity.of(server.instance()).id());
+    }
+
+    @Override
+    public Duration uptime() throws ServerException {
+        return connection.read(server -> server.instance().uptime());
+    }
+
     private Instance probe(SimServer server) {
+        connection.acceptProcess();
         ReconnectCalls.LoweredTimeout unrestoredTimeout = connection.gateways.unrestoredTimeouts.remove(key());
         if (unrestoredTimeout != null) {
             unrestoredTimeout.undoOn(server);
@@ -115,7 +127,10 @@ public final class SimGateway implements ServerWriter {
 
     @Override
     public ReplicationStatus readStatus() throws ServerException {
-        return connection.read(server -> server.view.status());
+        return connection.read(server -> {
+            connection.hangUntil(server, server.statusQueriesHangUntil);
+            return server.view.status();
+        });
     }
 
     @Override

@@ -62,6 +62,7 @@ public final class SimServer {
     final LeaderReads leaderReads = new LeaderReads();
     final Map<Long, ServerSession> sessions = new HashMap<>();
     long lastSessionId;
+    long statusQueriesHangUntil;
 
     private final InstanceKey key;
     private final Flavor flavor;
@@ -754,5 +755,11 @@ public final class SimServer {
 
     void trace(String event) {
         network.trace(this, event);
+    }
+
+    /** For this long, the status queries of operations hang inside the server, which answers everything else. */
+    public void delayStatusQueries(Duration time) {
+        network.eventQueue.advance();
+        statusQueriesHangUntil = now() + time.toNanos();
     }
 }

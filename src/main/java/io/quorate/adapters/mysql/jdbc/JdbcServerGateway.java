@@ -155,7 +155,7 @@ final class JdbcServerGateway implements ServerWriter {
     public void admit() throws ServerException {
         call(callTimeout, connection -> {
             connection.admit();
-            return true;
+            return readServerId(connection);
         });
     }
 
@@ -226,7 +226,7 @@ final class JdbcServerGateway implements ServerWriter {
         // A binlog server may report its source's UUID as its own.
         peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
         registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
-        knownProcess.accept();
+        knownProcess.accept(instance);
         return instance;
     }
 
@@ -241,6 +241,15 @@ final class JdbcServerGateway implements ServerWriter {
             script.configure(latestSettings.probing());
             reader = new InstanceReader(latestSettings.probing(), peers);
         }
+    }
+
+    @Override
+    public String readServerId() throws ServerException {
+        return call(callTimeout, this::readServerId);
+    }
+
+    private String readServerId(Session session) throws SQLException {
+        return knownProcess.serverId(session, script.loadProfile(session).has("server_uuid"));
     }
 
     @Override

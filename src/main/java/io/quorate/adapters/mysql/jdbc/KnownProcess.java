@@ -1,9 +1,13 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.model.Instance;
+import io.quorate.model.ServerIdentity;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether a gateway still reaches the server process that it last probed, or else first reached. A restart discards
@@ -18,9 +22,11 @@ final class KnownProcess {
     private boolean isKnown;
     private boolean hasReconnected;
     private long seenAt;
+    private @Nullable String serverId;
 
     void onReconnect() {
         hasReconnected = isKnown;
+        serverId = null;
     }
 
     void onCallStarted() {
@@ -36,10 +42,24 @@ final class KnownProcess {
     }
 
     /** Makes the process of the current connection the known one. */
-    void accept() {
+    void accept(Instance probed) {
+        serverId = ServerIdentity.id(probed.serverUuid(), probed.serverId());
+        accept();
+    }
+
+    private void accept() {
         isKnown = true;
         hasReconnected = false;
         seenAt = System.nanoTime();
+    }
+
+    /** Sends a query at most once on each connection. */
+    String serverId(Session session, boolean hasUuid) throws SQLException {
+        if (serverId == null) {
+            serverId = Row.firstOf(session.query(hasUuid ? "SELECT @@global.server_uuid" : "SELECT @@global.server_id"))
+                    .orElse("");
+        }
+        return serverId;
     }
 
     /** Sends a query only if the connection has been replaced, because no connection outlives its process. */

@@ -1,15 +1,24 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.operations.executor.ClaimGuard;
+import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.PlanExecutor;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.WriteGate;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
 import io.quorate.control.act.reconcile.plan.IsolationRules.Verdict;
@@ -20,6 +29,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -71,9 +81,7 @@ final class IsolationAction {
                 IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
                         .flatMap(other -> probe(other).stream())
                         .toList();
-        WriteClaim claim = new WriteClaim(
-                WriteClaim.Kind.OPERATION, IsolationFence.TAG, lease, ClaimGuard.unlessRecovering(services.log(), key));
-        try (ServerWriter gateway = services.gateways().forChanges(key, claim, REPLY_TIMEOUT)) {
+        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Check first, because taking the lock costs a commit and most checks end with waiting.
             Verdict verdict = probeAndDecide(gateway, otherServers);
             if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
@@ -92,9 +100,7 @@ final class IsolationAction {
             try {
                 // Check again, because an operation may have changed the server before the lock was taken.
                 verdict = probeAndDecide(gateway, otherServers);
-                return verdict == Verdict.MAKE_WRITABLE
-                        ? makeWritable(gateway, lock.id())
-                        : verdict == Verdict.OBSOLETE;
+                return verdict == Verdict.MAKE_WRITABLE ? makeWritable(lock.id(), now) : verdict == Verdict.OBSOLETE;
             } finally {
                 // No need to wait: if the unlock is never committed, the lock expires.
                 var unused =
@@ -113,19 +119,32 @@ final class IsolationAction {
         return verdict;
     }
 
-    private boolean makeWritable(ServerWriter gateway, long lockId) throws ServerException {
+    private boolean makeWritable(long lockId, Instant checkedAt) {
+        List<Step> steps = new ArrayList<>();
         if (repair.fence().hadSemiSync()) {
-            if (!mayChangeServer(lockId)) {
-                return false;
-            }
-            gateway.setSemiSyncSource(true);
+            steps.add(new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true));
         }
-        if (!mayChangeServer(lockId)) {
-            return false;
+        steps.add(new Step.SetReadOnly(key, /* readOnly= */ false, /* superReadOnly= */ false, REPLY_TIMEOUT));
+        Plan plan = Plan.of(
+                Stage.of("End the isolation fence", new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)));
+        StepGuard guard = () ->
+                mayChangeServer(lockId) ? Optional.empty() : Optional.of("its lock has ended, or a recovery has begun");
+        WriteGate gate = WriteGate.requiring(
+                () -> WriteRequirements.asProbed(repair.cluster(), key).notRestartedSince(checkedAt));
+        try (ServerWriters writers = services.writers(WriteClaim.Kind.OPERATION, IsolationFence.TAG, lease, guard)) {
+            PlanReport report =
+                    new PlanExecutor(writers, services.tasks()).run(plan, guard, step -> {}, Eraser.NONE, gate);
+            report.abortingFailure()
+                    .ifPresentOrElse(
+                            failure -> LOG.warn(
+                                    "Failed to make {} writable after its isolation; retrying: {}",
+                                    key,
+                                    failure.describeState()),
+                            () -> LOG.warn(
+                                    "Made {} writable again: its data center is reachable and no failover replaced it",
+                                    key));
+            return report.ranToCompletion();
         }
-        gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
-        LOG.warn("Made {} writable again: its data center is reachable and no failover replaced it", key);
-        return true;
     }
 
     private boolean mayChangeServer(long lockId) {

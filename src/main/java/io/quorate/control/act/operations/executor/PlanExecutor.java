@@ -50,13 +50,13 @@ public final class PlanExecutor {
      * @param listener receives each step as it ends, on any thread; must not block or throw
      */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener) {
-        return run(plan, guard, listener, Eraser.NONE);
+        return run(plan, guard, listener, Eraser.NONE, WriteGate.closed());
     }
 
-    /** Runs a plan that may delete a server's data or binary logs. */
-    public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, Eraser eraser) {
+    /** Runs a plan that may delete a server's data or binary logs, or make a server writable. */
+    public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, Eraser eraser, WriteGate gate) {
         ServerStepsRun.Context context = new ServerStepsRun.Context(
-                writers, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser);
+                writers, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser, gate, plan);
         PlanReport report = runStages(plan, context);
         List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !haveAllStepsSucceeded(steps, report))

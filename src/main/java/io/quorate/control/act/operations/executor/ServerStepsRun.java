@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
 import java.time.Duration;
@@ -46,7 +47,9 @@ final class ServerStepsRun {
             Consumer<StepReport> listener,
             StepResults results,
             StepStateStore stateStore,
-            Eraser eraser) {
+            Eraser eraser,
+            WriteGate gate,
+            Plan plan) {
 
         ServerConnections connections() {
             return writers.readers();
@@ -187,7 +190,14 @@ final class ServerStepsRun {
         for (int attempt = 1; ; attempt++) {
             int earlierLosses = context.writers().lostCallCount(step.key());
             try {
-                return step.accept(calls).run();
+                Optional<String> failure = step.accept(calls).run();
+                if (failure.isPresent() && lostCall != null && step.changesServer()) {
+                    break;
+                }
+                boolean hasLostReading = context.writers().lostCallCount(step.key()) > earlierLosses;
+                if (failure.isEmpty() || !hasLostReading || attempt == MAX_ATTEMPTS || !mayRepeat(step, connection)) {
+                    return failure;
+                }
             } catch (ServerException e) {
                 boolean isLost = context.writers().lostCallCount(step.key()) > earlierLosses;
                 if ((isLost || e.isChangeUnconfirmed()) && StepEffects.isConfirmed(step, connection)) {
@@ -200,6 +210,7 @@ final class ServerStepsRun {
                 }
             }
         }
+        throw Objects.requireNonNull(lostCall);
     }
 
     private boolean mayRepeat(Step step, ServerWriter connection) {

@@ -40,7 +40,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final ServerConnections connections;
-    private final ServerWriters writers;
+    private final ServerStepsRun.Context context;
     private final ServerWriter connection;
     private final Tasks tasks;
     private final StepResults results;
@@ -70,7 +70,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
         this.reasonNotToSetReadOnly = context.guard()::reasonNotToSetReadOnly;
         this.connections = connections;
-        this.writers = context.writers();
+        this.context = context;
         this.connection = connection;
         this.tasks = context.tasks();
         this.results = context.results();
@@ -122,9 +122,8 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         long originalTimeout = connection.netTimeout();
         boolean mayLowerTimeout = originalTimeout > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
                 && stateStore.storeNetTimeout(step.key(), originalTimeout);
-        Optional<String> rejectionReason = guard.get();
+        Optional<String> rejectionReason = askGuardAgain();
         if (rejectionReason.isPresent()) {
-            wasRejectedByGuard = true;
             return rejectionReason;
         }
         if (mayLowerTimeout) {
@@ -329,15 +328,19 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call setReadOnly(Step.SetReadOnly step) {
+        if (!step.readOnly()) {
+            return () -> context.gate().open(connection, step.timeout(), context, this::askGuardAgain);
+        }
         return statement(() -> {
             if (step.isForced()) {
                 ForcedReadOnly.set(
-                        connection, writers.openFence(step.key()), step.superReadOnly(), step.timeout(), tasks);
+                        connection,
+                        context.writers().openFence(step.key()),
+                        step.superReadOnly(),
+                        step.timeout(),
+                        tasks);
             } else {
-                if (!step.readOnly()) {
-                    connection.history().continueSequenceNumbers();
-                }
-                connection.setReadOnly(step.readOnly(), step.superReadOnly(), step.timeout());
+                connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());
             }
         });
     }
@@ -513,14 +516,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call prepareCloneDonor(CloneStep.PrepareCloneDonor step) {
-        return () -> CloneRunner.prepareDonor(writers.to(step.donor()).cloning());
+        return () -> CloneRunner.prepareDonor(context.writers().to(step.donor()).cloning());
     }
 
     @Override
     public Call cloneInstance(CloneStep.CloneInstance step) {
         return () -> new CloneRunner(
                         connection,
-                        writers.openFence(step.key()),
+                        context.writers().openFence(step.key()),
                         tasks,
                         CloneRunner.RESTART_TIMEOUT,
                         this::rejectionAfterClone)
@@ -546,11 +549,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     /** Call just before a destructive statement. Asks the guard again, because the gate's reading can take seconds. */
     private Checked<Instance> admitErasure() {
-        return eraser.admit().check(server -> {
-            Optional<String> rejection = guard.get();
-            wasRejectedByGuard = rejection.isPresent();
-            return rejection.map(reason -> Refusal.of(RefusalCode.NOT_LEADER, reason));
-        });
+        return eraser.admit()
+                .check(server -> askGuardAgain().map(reason -> Refusal.of(RefusalCode.NOT_LEADER, reason)));
+    }
+
+    private Optional<String> askGuardAgain() {
+        Optional<String> rejection = guard.get();
+        wasRejectedByGuard = rejection.isPresent();
+        return rejection;
     }
 
     @Override

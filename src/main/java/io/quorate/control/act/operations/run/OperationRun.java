@@ -14,6 +14,7 @@ import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.AccountCheck;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.Operation;
@@ -324,7 +325,12 @@ final class OperationRun {
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(writers, tasks, new TagStateStore(services, probedTopology))
-                .run(ready.plan(), guard, this::onStep, erasure.isPresent() ? erasure.get() : Eraser.NONE);
+                .run(
+                        ready.plan(),
+                        guard,
+                        this::onStep,
+                        erasure.isPresent() ? erasure.get() : Eraser.NONE,
+                        writeGate(probedTopology));
         OperationReport.FinishedRun finishedRun =
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
@@ -332,6 +338,15 @@ final class OperationRun {
         returnToService.cancelPendingUndo(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;
+    }
+
+    private WriteGate writeGate(Topology probedTopology) {
+        return operation.isOrderToMakeWritable()
+                ? WriteGate.onOperatorsOrder()
+                : operation
+                        .writeRequirements(probedTopology)
+                        .map(required -> WriteGate.requiring(() -> required))
+                        .orElseGet(WriteGate::closed);
     }
 
     private void onStep(StepReport step) {

@@ -5,6 +5,7 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
@@ -231,6 +232,11 @@ final class UndoRules {
         @Override
         public OperationScope scope(Topology knownTopology) {
             return planner.scope(knownTopology);
+        }
+
+        @Override
+        public Optional<WriteRequirements> writeRequirements(Topology probedTopology) {
+            return Optional.of(planner.requirements(probedTopology));
         }
 
         @Override

@@ -11,6 +11,8 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
@@ -18,6 +20,7 @@ import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.run.TopologyProbe;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -27,6 +30,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,15 +189,13 @@ public final class RecoveryContext implements AutoCloseable {
         return Restarts.isReadOnlyAfterRestart(server, Duration.between(firstAttemptAt(), tasks.instant()));
     }
 
-    /** As {@link #isReadOnlyAfterRestart}, for a server that is too busy for a probe or refuses new connections. */
-    public boolean readIsReadOnlyAfterRestart(InstanceKey key, Instant since, Duration timeout)
-            throws ServerException, TimeoutException {
-        return TimedQuery.run(
-                this,
-                key,
-                timeout,
-                server -> server.uptime().compareTo(Duration.between(since, tasks.instant())) < 0
-                        && server.readStatus().isReadOnly());
+    /** The former primaries and candidates of this cluster that are fenced, and so may be writable. */
+    public List<InstanceKey> fencedServers() {
+        ServerStatuses statuses = services.log().state().recoveries().serverStatuses();
+        return statuses.findByPrimary(request.failure().key())
+                .map(ServerStatus::key)
+                .filter(statuses::isFenced)
+                .toList();
     }
 
     // Reading servers
@@ -313,7 +315,12 @@ public final class RecoveryContext implements AutoCloseable {
      * must run even after this node has lost its leadership.
      */
     public PlanReport run(Plan plan, StepGuard replacementGuard) {
-        return executor.run(plan, replacementGuard, step -> journal.record(step.describe()));
+        return run(plan, replacementGuard, WriteGate.closed());
+    }
+
+    /** Runs a plan that makes a server writable. */
+    public PlanReport run(Plan plan, StepGuard replacementGuard, WriteGate gate) {
+        return executor.run(plan, replacementGuard, step -> journal.record(step.describe()), Eraser.NONE, gate);
     }
 
     /** Runs the plan with the given guard in addition to the recovery's own guard. */

@@ -340,7 +340,12 @@ class PlanExecutorTest {
                         new ThreadTasks(threads, InstantSource.system()),
                         SHORT_TIMEOUTS,
                         StepStateStore.NONE)
-                .run(plan, guard, step -> progressLines.add(step.describe()));
+                .run(
+                        plan,
+                        guard,
+                        step -> progressLines.add(step.describe()),
+                        Eraser.NONE,
+                        WriteGate.onOperatorsOrder());
     }
 
     private static String withZeroDurations(String text) {

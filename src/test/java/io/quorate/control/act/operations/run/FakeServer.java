@@ -41,6 +41,7 @@ public final class FakeServer {
     private Optional<String> channelName = Optional.empty();
 
     final InstanceKey key;
+    volatile Optional<Boolean> isSemiSyncSource = Optional.empty();
     private final Instance instance;
     private final List<String> calls = new ArrayList<>();
     private final Map<String, Runnable> actionsByCall = new HashMap<>();
@@ -443,7 +444,11 @@ public final class FakeServer {
                 .map(List::of)
                 .orElse(List.of());
         return new ReplicationStatus(
-                channels, executed, readOnly, false, instance.semiSync().sourceEnabled());
+                channels,
+                executed,
+                readOnly,
+                false,
+                isSemiSyncSource.orElse(instance.semiSync().sourceEnabled()));
     }
 
     private ThreadState ioThread() {

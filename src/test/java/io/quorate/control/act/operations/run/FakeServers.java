@@ -28,6 +28,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -151,6 +152,11 @@ public final class FakeServers implements ServerGateways {
             server.beginCall("probe");
             advanceReplication(server);
             return server.probeResult();
+        }
+
+        @Override
+        public String readServerId() {
+            return ServerIdentity.of(server.instance()).id();
         }
 
         @Override
@@ -280,6 +286,7 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void setSemiSyncSource(boolean enabled) throws ServerException {
             server.beginCall("setSemiSyncSource " + enabled);
+            server.isSemiSyncSource = Optional.of(enabled);
         }
 
         @Override

@@ -53,6 +53,11 @@ public record MakePrimary(InstanceKey replica) implements Operation {
     }
 
     @Override
+    public boolean isOrderToMakeWritable() {
+        return true;
+    }
+
+    @Override
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)

@@ -42,6 +42,11 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Singl
     }
 
     @Override
+    public boolean isOrderToMakeWritable() {
+        return !readOnly;
+    }
+
+    @Override
     public PlanningResult plan(PlanContext planContext) {
         // Group Replication keeps its secondaries read-only. A writable secondary could get rows that no other member
         // has.

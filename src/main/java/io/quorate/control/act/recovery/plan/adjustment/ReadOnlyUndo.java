@@ -10,6 +10,7 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -89,6 +90,12 @@ public record ReadOnlyUndo(
                         .filter(Member::isLastCheckValid)
                         .map(Member::key)
                         .toList());
+    }
+
+    public WriteRequirements requirements(Topology probedTopology) {
+        return WriteRequirements.asProbed(probedTopology, primary)
+                .notRestartedSince(undo.since())
+                .withOtherWriters(candidates, WriteRequirements.Proof.READ_ONLY);
     }
 
     public PlanningResult plan(PlanContext planContext) {

@@ -3,9 +3,11 @@ package io.quorate.control.act.recovery.run.adjustment;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
@@ -131,7 +133,11 @@ public final class SettingsAdjustment implements Procedure {
     }
 
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
-        PlanReport report = context.run(plan);
+        PlanReport report = context.run(
+                plan,
+                context.guard(),
+                WriteGate.requiring(() -> WriteRequirements.asProbed(probedTopology, primary)
+                        .withOtherWriters(context.fencedServers(), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
         progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {

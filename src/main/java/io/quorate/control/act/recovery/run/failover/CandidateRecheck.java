@@ -3,8 +3,6 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
-import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
@@ -28,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads a candidate again after a step that should make it writable has ended with an unknown effect. The candidate may
+ * Reads a candidate again after a step that should make it writable has ended with an unknown effect, or was refused. The candidate may
  * be writable, unchanged, or a new process that has lost its semi-sync settings and some transactions.
  *
  * @param topology the cluster before the promotion
@@ -46,14 +44,8 @@ record CandidateRecheck(
     /** The server subtracts two times in whole seconds. */
     private static final Duration UPTIME_ERROR = Duration.ofSeconds(1);
 
-    /** The steps that finish the promotion; empty if the report stands, and decides about the candidate. */
-    Optional<Plan> remainingSteps(PlanReport report) {
-        if (report.abortingFailure()
-                .flatMap(ServerStepsReport::failure)
-                .filter(step -> step.outcome().isEffectUnknown())
-                .isEmpty()) {
-            return Optional.empty();
-        }
+    /** The steps that finish the promotion; empty if the candidate must be given up. */
+    Optional<Plan> remainingSteps() {
         try {
             return plan(probe());
         } catch (ServerException | TimeoutException e) {

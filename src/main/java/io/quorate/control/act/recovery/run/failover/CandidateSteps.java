@@ -39,13 +39,13 @@ final class CandidateSteps {
         }
         ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
         recordNotPromoted(failedSteps.describeState());
-        if (!candidate.isUnreadable()) {
-            FailoverAborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
-        }
-        if (candidate.isUnreadable() || mayBeWritable(failedSteps)) {
+        FailoverAborted.throwIfInterrupted(candidate.stepsReport.guardRejection());
+        if (candidate.mayBeWritable || mayBeWritable(failedSteps)) {
             fencePossiblyWritableCandidate(failedSteps.key(), "it is unreachable");
         }
-        state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
+        state.measurement = candidate.mayBeWritable
+                ? state.measurement.withFailure(candidate.key(), failedSteps.describeState())
+                : Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
         if (failedSteps.key().equals(candidate.key())
                 && state.measurement.failures().containsKey(failedSteps.key())) {
             state.lostCandidates.add(failedSteps.key());

@@ -1,9 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
-import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.util.List;
@@ -29,8 +27,8 @@ final class ChosenCandidate {
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
 
-    /** Guards the steps that make the candidate writable. */
-    StepGuard restartGuard = StepGuard.ALLOW_ALL;
+    /** Whether the candidate may have become writable, by a statement without a reply or by a restart. */
+    boolean mayBeWritable;
 
     /** Set if the candidate restarted writable during its promotion, and may have committed without semi-sync. */
     Optional<String> unprotectedWrites = Optional.empty();
@@ -40,16 +38,6 @@ final class ChosenCandidate {
 
     ChosenCandidate(RecoveryPlan plan) {
         this.plan = plan;
-    }
-
-    /** Call as soon as the GTIDs have been read. */
-    void setExecutedGtids(Optional<GtidSet> executed, RecoveryContext context) {
-        executedGtids = executed;
-        executed.ifPresent(gtids -> restartGuard = new RestartGuard(context, key(), gtids));
-    }
-
-    boolean isUnreadable() {
-        return restartGuard instanceof RestartGuard guard && guard.isUnreadable();
     }
 
     InstanceKey key() {

@@ -1,8 +1,10 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.control.act.recovery.run.HookContexts;
@@ -84,7 +86,7 @@ final class FailoverUndo {
                 aborted.undo().restoresWrites() || (state.hasPrimaryReturnedLate && !isLeftToOperator());
         if (restoresWrites && interruption.isEmpty()) {
             interruption = livePrimary
-                    .restoreWrites(state.failure)
+                    .restoreWrites(state.failure, state.fencedCandidates)
                     .or(this::recordLateReturn)
                     .or(this::undoReadOnly);
         } else if (interruption.isEmpty() && isLeftToOperator()) {
@@ -170,14 +172,15 @@ final class FailoverUndo {
                 .isPresent()) {
             return Optional.empty();
         }
-        return planner.plan(planContext).fold(ready -> makeWritable(primary, ready.plan()), refusal -> {
-            reportReadOnly(primary, refusal.reason());
-            return Optional.empty();
-        });
+        return planner.plan(planContext)
+                .fold(ready -> makeWritable(primary, ready.plan(), planner.requirements(servers)), refusal -> {
+                    reportReadOnly(primary, refusal.reason());
+                    return Optional.empty();
+                });
     }
 
-    private Optional<String> makeWritable(InstanceKey primary, Plan plan) {
-        PlanReport report = context.run(plan);
+    private Optional<String> makeWritable(InstanceKey primary, Plan plan, WriteRequirements required) {
+        PlanReport report = context.run(plan, context.guard(), WriteGate.requiring(() -> required));
         if (report.failures().isEmpty()) {
             state.recordError(primary + " stays the primary, and is writable again");
             undoStore.removeFromPrimary();

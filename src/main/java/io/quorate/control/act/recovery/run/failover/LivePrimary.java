@@ -1,10 +1,11 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.WriteGate;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
@@ -26,7 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
 
 /**
  * Stops writes on a primary that may still be running during its failover, and re-enables them if no replica is
@@ -36,9 +37,6 @@ import java.util.concurrent.TimeoutException;
 final class LivePrimary {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Generous, because a timeout leaves the cluster without a writable server. */
-    private static final Duration RESTART_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -51,6 +49,7 @@ final class LivePrimary {
     private boolean mayBeOffline;
 
     private boolean hasStoppedWrites;
+    private boolean hasConfirmedReadOnly;
 
     LivePrimary(RecoveryContext context, DeadPrimaryPlanner planner, Progress progress) {
         this.context = context;
@@ -64,6 +63,10 @@ final class LivePrimary {
     /** Whether the primary has confirmed that it takes no writes. If it has not, it may still accept writes. */
     boolean hasStoppedWrites() {
         return hasStoppedWrites;
+    }
+
+    boolean hasConfirmedReadOnly() {
+        return hasConfirmedReadOnly;
     }
 
     /** The semi-sync replicas that the freeze could not stop, if the primary may still be taking writes. */
@@ -102,6 +105,7 @@ final class LivePrimary {
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
+            hasConfirmedReadOnly = true;
 
         } else if (cannotCommit) {
             stopWritesWithoutReadOnly(failure);
@@ -203,27 +207,28 @@ final class LivePrimary {
      *
      * @return why the step was interrupted, such as a lost lease; empty if it was not interrupted
      */
-    Optional<String> restoreWrites(PrimaryFailure failure) {
+    Optional<String> restoreWrites(PrimaryFailure failure, Set<InstanceKey> possibleWriters) {
         if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
             if (context.services().log().state().recoveries().serverStatuses().isFenced(failure.failed())) {
                 warn(failure.failed() + " is fenced and is not made writable again; bring its successor back, or run"
                         + " release-fence and set-writeable on it");
                 return Optional.empty();
             }
-            try {
-                if (context.readIsReadOnlyAfterRestart(
-                        failure.failed(), context.firstAttemptAt(), RESTART_CHECK_TIMEOUT)) {
-                    warn(failure.failed()
-                            + " has restarted, and is not made writable; check it, and run set-writeable");
-                    return Optional.empty();
-                }
-            } catch (ServerException | TimeoutException e) {
-                warn(failure.failed()
-                        + " may have restarted, and is not made writable; check it, and run set-writeable: "
-                        + e.getMessage());
-                return Optional.empty();
+            WriteGate gate =
+                    WriteGate.requiring(() -> WriteRequirements.sameServer(failure.topology(), failure.failed())
+                            .notRestartedSince(context.firstAttemptAt())
+                            .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY));
+            PlanReport report = context.run(planner.restoreWrites(failure, mayBeOffline), context.guard(), gate);
+            if (gate.obstacle().isPresent()) {
+                warn(failure.failed() + " is not made writable: "
+                        + report.failures()
+                                .get(0)
+                                .failure()
+                                .orElseThrow()
+                                .outcome()
+                                .reason() + "; check the servers, and run set-writeable");
             }
-            return context.run(planner.restoreWrites(failure, mayBeOffline)).guardRejection();
+            return report.guardRejection();
         }
         return Optional.empty();
     }

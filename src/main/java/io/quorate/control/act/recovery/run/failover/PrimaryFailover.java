@@ -20,7 +20,6 @@ import io.quorate.control.act.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.control.act.recovery.plan.failover.StalledCatchUp;
 import io.quorate.control.act.recovery.run.Blockages;
 import io.quorate.control.act.recovery.run.IntentWriter;
-import io.quorate.control.act.recovery.run.LateReturnWatch;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -392,7 +391,7 @@ public final class PrimaryFailover implements Procedure {
             state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
             return false;
         }
-        candidate.setExecutedGtids(status.executed(), context);
+        candidate.executedGtids = status.executed();
         candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
@@ -416,71 +415,9 @@ public final class PrimaryFailover implements Procedure {
 
     // Make writable
 
-    /**
-     * Makes the candidate writable. If a server answers at the old primary's address by now, that server is set
-     * read-only first.
-     */
     private boolean makeWritable(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
-        FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
-        if (candidate.plan.makeWritable().isEmpty() || candidate.restartLoss.isPresent()) {
-            return true;
-        }
-        if (oldPrimary.isReachable()) {
-            context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
-            state.hasPrimaryReturnedLate = true;
-            PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
-            FailoverAborted.throwIfInterrupted(report.guardRejection());
-            if (!report.failures().isEmpty()) {
-                state.recordError("replication stays stopped on "
-                        + state.measurement.positions().keySet());
-                throw new FailoverAborted(
-                        Undo.NOTHING,
-                        report.failures().get(0).describeState() + "; " + candidate.key()
-                                + " stays read-only with replication reset, because the old primary may still accept"
-                                + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
-            }
-        }
-        LateReturnWatch watch = LateReturnWatch.start(
-                context, oldPrimary::isReachable, planner.setReturnedPrimaryReadOnly(state.failure));
-        PlanReport report;
-        try (watch) {
-            report = context.runGuarded(candidate.plan.makeWritable(), candidate.restartGuard);
-            report = finishAfterUnknownEffect(candidate, report);
-        }
-        if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
-            state.hasPrimaryReturnedLate = true;
-            state.recordError(
-                    state.failure.failed() + " came back while " + candidate.key()
-                            + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
-        }
-        return candidateSteps.evaluateReport(candidate, report);
-    }
-
-    /**
-     * Returns the report that decides about the candidate. A candidate that either attempt may have left
-     * writable is fenced. An old primary that has returned meanwhile may have taken writes, and rules out a
-     * second attempt.
-     */
-    private PlanReport finishAfterUnknownEffect(ChosenCandidate candidate, PlanReport report) {
-        state.progress.addParticipants(report);
-        return new CandidateRecheck(context, state.failure.topology(), candidate, () -> isOnlyChoice(candidate))
-                .remainingSteps(report)
-                .filter(steps -> !oldPrimary.isReachable())
-                .map(context::run)
-                .filter(second -> second.ranToCompletion()
-                        || second.guardRejection().isPresent()
-                        || CandidateSteps.mayBeWritable(second.abortingFailure().orElseThrow()))
-                .orElse(report);
-    }
-
-    /** Whether giving up the candidate would leave the cluster without a primary. */
-    private boolean isOnlyChoice(ChosenCandidate candidate) {
-        return !request.primaryMayBeRunning()
-                && state.measurement.positions().containsKey(candidate.key())
-                && planner.decide(state.failure, state.measurement.withFailure(candidate.key(), "it is unreachable"))
-                        instanceof Refusal
-                && !oldPrimary.isReachable();
+        return new Opening(context, planner, state, oldPrimary, livePrimary, candidate).run();
     }
 
     // Repoint

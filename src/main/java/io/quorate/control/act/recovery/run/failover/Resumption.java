@@ -123,7 +123,7 @@ final class Resumption {
                         state.measurement,
                         tasks.await(replicas),
                         state.acknowledgers.read(chosenSuccessor.get())));
-        promotedCandidate.setExecutedGtids(successor.gtid().executed(), context);
+        promotedCandidate.executedGtids = successor.gtid().executed();
         promotedCandidate.restartLoss = restartLoss;
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);

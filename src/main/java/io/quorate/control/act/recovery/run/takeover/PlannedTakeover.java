@@ -10,6 +10,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
@@ -65,6 +66,7 @@ final class PlannedTakeover implements Procedure {
     private final TakeoverPolicy policy;
     private final TakeoverPreflight preflight;
     private final TakeoverStepRunner runner;
+    private final TargetChecks targetChecks;
 
     private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
@@ -82,6 +84,7 @@ final class PlannedTakeover implements Procedure {
         this.policy = policy;
         this.preflight = preflight;
         this.runner = new TakeoverStepRunner(context);
+        this.targetChecks = new TargetChecks(context, plan);
     }
 
     @Override
@@ -280,16 +283,12 @@ final class PlannedTakeover implements Procedure {
                 abortIfFailed(runner.run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
             }
             if (executed.isPresent()) {
-                Optional<String> missingTransactions =
-                        new TargetChecks(context, plan).missingTransactions(executed.get(), QUERY_TIMEOUT);
+                Optional<String> missingTransactions = targetChecks.missingTransactions(executed.get(), QUERY_TIMEOUT);
                 if (missingTransactions.isPresent()) {
                     throw new TakeoverAborted(missingTransactions.get());
                 }
             }
-            if (new TargetChecks(context, plan).hasPrimaryBecomeWritable(outage)) {
-                throw new TakeoverAborted(
-                        plan.primary() + " became writable again while " + plan.target() + " caught up");
-            }
+
             return new Cutover(executed, plan.isByGtid() ? Optional.empty() : binlogEnd(plan.target()));
         } catch (ServerException | TimeoutException | RuntimeException e) {
             // Even an internal error must not leave the cluster without a writable server.
@@ -309,13 +308,15 @@ final class PlannedTakeover implements Procedure {
         }
         StepGuard deadlineGuard = () ->
                 outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
-        PlanReport report =
-                context.run(plan.makeTargetWritable(), context.lease().and(deadlineGuard));
+        PlanReport report = context.run(
+                plan.makeTargetWritable(),
+                context.lease().and(deadlineGuard),
+                WriteGate.requiring(targetChecks::writeRequirements));
         runner.progress().addParticipantsIncludingFinalSteps(report);
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
         if (failedSteps.isPresent()) {
-            ReplicationStatus target = new TargetChecks(context, plan)
+            ReplicationStatus target = targetChecks
                     .readTarget()
                     .orElseThrow(() -> new TakeoverAborted(
                             TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE,
@@ -326,6 +327,9 @@ final class PlannedTakeover implements Procedure {
                 restoreSemiSyncAfterRestart(target);
                 return;
             }
+            throw new TakeoverAborted(
+                    TakeoverAborted.Kind.TARGET_STATEMENT_PENDING,
+                    failedSteps.get().describeState());
         }
         abortIfFailed(report);
     }
@@ -351,8 +355,7 @@ final class PlannedTakeover implements Procedure {
      * have rolled the takeover back. Setting the target read-only again is a fence, and needs no lease.
      */
     private void revokeIfRolledBackMeanwhile() throws TakeoverAborted {
-        if (context.lease().rejectionReason().isPresent()
-                && new TargetChecks(context, plan).isReplicaOfWritablePrimary()) {
+        if (context.lease().rejectionReason().isPresent() && targetChecks.isReplicaOfWritablePrimary()) {
             Step fence =
                     new Step.SetReadOnly(plan.target(), /* readOnly= */ true, /* superReadOnly= */ true, QUERY_TIMEOUT);
             context.run(

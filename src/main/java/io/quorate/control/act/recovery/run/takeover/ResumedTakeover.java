@@ -285,8 +285,11 @@ public final class ResumedTakeover implements Procedure {
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
         context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
-        WriteRestore.Result restore =
-                WriteRestore.retry(context, context.firstAttemptAt(), takeover.restoreWrites(), context.guard());
+        WriteRestore.Result restore = WriteRestore.retry(
+                context,
+                WriteRestore.requirements(context, context.firstAttemptAt(), List.of(takeover.target())),
+                takeover.restoreWrites(),
+                context.guard());
         PlanReport report = runner.runAndReport(takeover.rollBack()).then(restartPausedReplicas(takeover));
         String state;
         if (restore.hasRestarted()) {

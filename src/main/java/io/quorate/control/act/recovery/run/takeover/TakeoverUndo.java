@@ -58,8 +58,7 @@ final class TakeoverUndo {
                     Optional.empty());
         }
         if (writeOutage != null) {
-            reason = new WriteRestore(context, plan, runner.progress(), writeOutage)
-                    .run(reason, aborted.kind() == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING);
+            reason = new WriteRestore(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
             if (!ResumedTakeover.mayContinue(context)) {
                 return interrupted(reason);
             }

@@ -5,12 +5,14 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.plan.MissingTransactions;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -29,14 +31,12 @@ final class TargetChecks {
     /** Short, because the cluster might have no writable server meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration MIN_RESTART_DURATION = Duration.ofMillis(100);
-    private static final Duration PRIMARY_QUERY_TIMEOUT = Duration.ofMillis(500);
-
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
     private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     private final RecoveryContext context;
     private final TakeoverPlan plan;
+    private Optional<GtidSet> verifiedGtids = Optional.empty();
 
     TargetChecks(RecoveryContext context, TakeoverPlan plan) {
         this.context = context;
@@ -64,6 +64,7 @@ final class TargetChecks {
     private Optional<String> missingOnTarget(GtidSet executed, Deadline deadline)
             throws ServerException, TimeoutException {
         Optional<GtidSet> applied = readExecuted(plan.target(), deadline);
+        verifiedGtids = applied;
         if (applied.isEmpty()) {
             return Optional.of("the executed GTIDs of " + plan.target() + " are unknown")
                     .filter(message -> plan.isByGtid());
@@ -94,38 +95,17 @@ final class TargetChecks {
                                 + currentGtids.subtract(executed).toLine());
     }
 
+    /** A primary that is unreachable has last been seen read-only, and finishing the takeover is the fastest way to replace it. */
+    WriteRequirements writeRequirements() {
+        return WriteRequirements.sameServer(context.request().topology(), plan.target())
+                .holding(verifiedGtids)
+                .withOtherWriters(List.of(plan.primary()), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE);
+    }
+
     private Optional<GtidSet> readExecuted(InstanceKey server, Deadline deadline)
             throws ServerException, TimeoutException {
         return TimedQuery.run(context, server, deadline.remaining(), ServerGateway::readStatus)
                 .executed();
-    }
-
-    /**
-     * Whether the primary accepts writes again, as after a restart without {@code read_only} in its option file. Sends
-     * no query if the write outage has been too short for a restart. A primary that is unreachable has last been seen
-     * read-only, and finishing the takeover is the fastest way to replace it.
-     *
-     * @throws ServerException if the primary is running, but refuses the query
-     */
-    boolean hasPrimaryBecomeWritable(Deadline outage) throws ServerException {
-        if (outage.elapsed().compareTo(MIN_RESTART_DURATION) < 0) {
-            return false;
-        }
-        // After a restart, the first query may only find the connection broken.
-        for (int attempt = 0; attempt < 2; attempt++) {
-            try {
-                return !TimedQuery.run(context, plan.primary(), PRIMARY_QUERY_TIMEOUT, ServerGateway::readStatus)
-                        .isReadOnly();
-            } catch (TimeoutException e) {
-                return false;
-            } catch (ServerException e) {
-                if (attempt > 0 && !e.failure().isUnreachable()) {
-                    throw e;
-                }
-                context.record(plan.primary() + " did not confirm that it is read-only: " + e.getMessage());
-            }
-        }
-        return false;
     }
 
     /** Whether the primary accepts writes and the target still replicates from it. False if either does not answer. */

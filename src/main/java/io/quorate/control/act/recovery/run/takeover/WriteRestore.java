@@ -7,23 +7,23 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryServices;
-import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.Restarts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Makes the primary writable again after a takeover has failed during its write outage.
@@ -43,7 +43,6 @@ final class WriteRestore {
      */
     private static final Duration PENDING_STATEMENT_MARGIN = Duration.ofSeconds(2);
 
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -77,17 +76,18 @@ final class WriteRestore {
     /**
      * Makes the primary writable and restores the target's replication. Returns the given reason, followed by the state
      * in which the primary is left.
-     *
-     * @param isStatementPending whether the statement that sets the primary read-only may still be waiting on the
-     *     server
      */
-    String run(String reason, boolean isStatementPending) {
+    String run(String reason, TakeoverAborted.Kind kind) {
         context.record("rolled back: " + reason);
-        Result result = retry(context, outageStart, plan.restoreWrites(), this::reasonToStop);
+        WriteRequirements required = requirements(
+                context,
+                outageStart,
+                kind == TakeoverAborted.Kind.TARGET_STATEMENT_PENDING ? List.of(plan.target()) : List.of());
+        Result result = retry(context, required, plan.restoreWrites(), this::reasonToStop);
         addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
         String description = describe(reason, result);
-        if (isStatementPending) {
-            repeatAfterPendingStatement();
+        if (kind == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING) {
+            repeatAfterPendingStatement(required);
         }
         return description;
     }
@@ -95,49 +95,40 @@ final class WriteRestore {
     /**
      * Repeats the attempt for half a minute, because a read-only primary is an outage. Gives up once the lease is
      * lost, or a failover waits to replace the primary.
-     *
-     * @param since the time from which a restart of the primary counts
      */
-    static Result retry(RecoveryContext context, Instant since, Plan restorePlan, StepGuard guard) {
+    static Result retry(RecoveryContext context, WriteRequirements required, Plan restorePlan, StepGuard guard) {
         Deadline deadline = context.tasks().deadline(RETRY_TIMEOUT);
-        Result result = attempt(context, since, restorePlan, guard);
+        Result result = attempt(context, required, restorePlan, guard);
         while (result.mayRetry() && !deadline.isExpired() && sleepUnlessPreempted(context, RETRY_INTERVAL)) {
-            result = attempt(context, since, restorePlan, guard);
+            result = attempt(context, required, restorePlan, guard);
         }
         return result;
     }
 
-    private static Result attempt(RecoveryContext context, Instant since, Plan restorePlan, StepGuard guard) {
-        try {
-            if (!restorePlan.isEmpty() && hasRestartedReadOnly(context, since)) {
-                return new Result(Optional.empty(), Optional.empty(), /* hasRestarted= */ true);
-            }
-        } catch (ServerException | TimeoutException e) {
-            return new Result(
-                    Optional.of(String.valueOf(e.getMessage())), guard.rejectionReason(), /* hasRestarted= */ false);
-        }
-        PlanReport report = context.run(restorePlan, guard);
+    private static Result attempt(
+            RecoveryContext context, WriteRequirements required, Plan restorePlan, StepGuard guard) {
+        WriteGate gate = WriteGate.requiring(() -> required);
+        PlanReport report = context.run(restorePlan, guard, gate);
+        boolean hasRestarted = gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent();
         return new Result(
-                report.failures().stream().findFirst().map(ServerStepsReport::describeState),
+                report.failures().stream()
+                        .findFirst()
+                        .filter(failure -> !hasRestarted)
+                        .map(ServerStepsReport::describeState),
                 report.guardRejection(),
-                /* hasRestarted= */ false);
+                hasRestarted);
     }
 
-    /** Throws if the primary does not answer. A primary that is merely too busy for a probe must still get its writes back. */
-    private static boolean hasRestartedReadOnly(RecoveryContext context, Instant since)
-            throws ServerException, TimeoutException {
-        InstanceKey primary = context.request().failure().key();
-        TimedQuery.run(context, primary, PROBE_TIMEOUT, server -> {
-            server.ping(PROBE_TIMEOUT);
-            return true;
-        });
-        try {
-            return Restarts.isReadOnlyAfterRestart(
-                    TimedQuery.run(context, primary, PROBE_TIMEOUT, ServerGateway::probe),
-                    Duration.between(since, context.tasks().instant()));
-        } catch (ServerException | TimeoutException e) {
-            return context.readIsReadOnlyAfterRestart(primary, since, PROBE_TIMEOUT);
-        }
+    /**
+     * @param since the time from which a restart of the primary counts
+     * @param possibleWriters the target, if the statement that makes it writable may have been sent
+     */
+    static WriteRequirements requirements(RecoveryContext context, Instant since, List<InstanceKey> possibleWriters) {
+        return WriteRequirements.sameServer(
+                        context.request().topology(),
+                        context.request().failure().key())
+                .notRestartedSince(since)
+                .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
     }
 
     /**
@@ -215,10 +206,10 @@ final class WriteRestore {
      * abandons that statement at the time limit, but the statement may succeed just before. The wait happens within the
      * takeover, because once the takeover has ended, another recovery may set the server read-only on purpose.
      */
-    private void repeatAfterPendingStatement() {
+    private void repeatAfterPendingStatement(WriteRequirements required) {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
         if (wait.isNegative() || sleepUnlessPreempted(context, wait)) {
-            attempt(context, outageStart, plan.restoreWrites(), context.lease())
+            attempt(context, required, plan.restoreWrites(), context.lease())
                     .failure()
                     .ifPresent(progress::addError);
         }

@@ -134,7 +134,7 @@ class TakeoverTest {
             primary.failOn("probe", ProbeFailure.Kind.TIMEOUT);
             primary.beforeCall(
                     "probe",
-                    () -> primary.beforeCall("ping", () -> {
+                    () -> primary.beforeCall("probe", () -> {
                         writableAtSecondAttempt.add(primary.isWritable());
                         primary.stopFailing("probe");
                     }));

@@ -1,4 +1,4 @@
-package io.quorate.control.act.recovery.run.failover;
+package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.base.concurrent.Tasks;
@@ -10,22 +10,28 @@ import java.util.Collection;
  * pings, and would otherwise delay a failover for the whole statement timeout. Each reply restarts the timer, so a slow
  * call to a distant server is not interrupted.
  */
-final class ReplyTimeout implements AutoCloseable {
+public final class ReplyTimeout implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final Collection<ServerGateway> servers;
+    private final Duration timeout;
     private final Tasks tasks;
     private volatile boolean isClosed;
 
-    private ReplyTimeout(Collection<ServerGateway> servers, Tasks tasks) {
+    private ReplyTimeout(Collection<ServerGateway> servers, Duration timeout, Tasks tasks) {
         this.servers = servers;
+        this.timeout = timeout;
         this.tasks = tasks;
     }
 
     /** Watches the servers' connections until the returned object is closed. */
-    static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
-        ReplyTimeout replyTimeout = new ReplyTimeout(servers, tasks);
+    public static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
+        return watch(servers, TIMEOUT, tasks);
+    }
+
+    static ReplyTimeout watch(Collection<ServerGateway> servers, Duration timeout, Tasks tasks) {
+        ReplyTimeout replyTimeout = new ReplyTimeout(servers, timeout, tasks);
         tasks.schedule(CHECK_INTERVAL, replyTimeout::check);
         return replyTimeout;
     }
@@ -34,7 +40,7 @@ final class ReplyTimeout implements AutoCloseable {
         if (!isClosed) {
             servers.stream()
                     .filter(server -> server.replyWaitTime()
-                            .filter(wait -> wait.compareTo(TIMEOUT) > 0)
+                            .filter(wait -> wait.compareTo(timeout) > 0)
                             .isPresent())
                     .forEach(ServerGateway::close);
             tasks.schedule(CHECK_INTERVAL, this::check);

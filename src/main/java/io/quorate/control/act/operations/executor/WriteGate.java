@@ -1,0 +1,185 @@
+package io.quorate.control.act.operations.executor;
+
+import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.operations.plan.WriteRequirements;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The only source of {@code read_only = 0}. It reads the servers just before the statement, and sends the statement only if it
+ * has seen the {@link WriteRequirements} hold. An instance serves one plan.
+ */
+public final class WriteGate {
+
+    /** Short, because the cluster has no writable server meanwhile. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+
+    public sealed interface Decision {}
+
+    public record Allowed() implements Decision {}
+
+    /** @param server the server that was to become writable, or the other writer */
+    public record Refused(Cause cause, InstanceKey server) implements Decision {}
+
+    /** Counts as a refusal. */
+    public record Unknown(InstanceKey server, String reason) implements Decision {}
+
+    public enum Cause {
+        ANOTHER_SERVER("is not the server that was checked"),
+        RESTARTED("has restarted"),
+        MISSING_TRANSACTIONS("has lost transactions since they were checked"),
+        NO_SEMI_SYNC("has lost its semi-sync setting"),
+        OTHER_WRITER("is writable");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+    }
+
+    private static final Decision ALLOWED = new Allowed();
+
+    private final boolean isOrderedByOperator;
+    private final Supplier<Optional<WriteRequirements>> requirements;
+    private volatile Optional<Decision> lastDecision = Optional.empty();
+
+    private WriteGate(boolean isOrderedByOperator, Supplier<Optional<WriteRequirements>> requirements) {
+        this.isOrderedByOperator = isOrderedByOperator;
+        this.requirements = requirements;
+    }
+
+    /** For a plan that has no business making a server writable. */
+    public static WriteGate closed() {
+        return new WriteGate(/* isOrderedByOperator= */ false, Optional::empty);
+    }
+
+    /** An operator's command is the way out of every refusal, so it is not checked. */
+    public static WriteGate onOperatorsOrder() {
+        return new WriteGate(/* isOrderedByOperator= */ true, Optional::empty);
+    }
+
+    /** @param requirements asked before each attempt */
+    public static WriteGate requiring(Supplier<WriteRequirements> requirements) {
+        return new WriteGate(/* isOrderedByOperator= */ false, () -> Optional.of(requirements.get()));
+    }
+
+    /** The server that made the last attempt fail for this cause. */
+    public Optional<InstanceKey> refusedFor(Cause cause) {
+        return lastDecision.orElse(ALLOWED) instanceof Refused refused && refused.cause() == cause
+                ? Optional.of(refused.server())
+                : Optional.empty();
+    }
+
+    /** The server that made the last attempt fail, for any cause. */
+    public Optional<InstanceKey> obstacle() {
+        Decision decision = lastDecision.orElse(ALLOWED);
+        if (decision instanceof Refused refused) {
+            return Optional.of(refused.server());
+        }
+        return decision instanceof Unknown unknown ? Optional.of(unknown.server()) : Optional.empty();
+    }
+
+    /**
+     * Returns why the server was not made writable.
+     *
+     * @param guard asked again after the readings, which can take seconds
+     */
+    Optional<String> open(
+            ServerWriter server, Duration timeout, ServerStepsRun.Context context, Supplier<Optional<String>> guard)
+            throws ServerException {
+        Decision decision = isOrderedByOperator ? ALLOWED : decide(server, context);
+        lastDecision = Optional.of(decision);
+        if (decision instanceof Refused refused) {
+            return Optional.of(refused.server() + " " + refused.cause().text);
+        }
+        if (decision instanceof Unknown unknown) {
+            return Optional.of("cannot check " + unknown.server() + ": " + unknown.reason());
+        }
+        Optional<String> rejection = guard.get();
+        if (rejection.isEmpty()) {
+            server.history().continueSequenceNumbers();
+            server.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false, timeout);
+        }
+        return rejection;
+    }
+
+    private Decision decide(ServerGateway server, ServerStepsRun.Context context) {
+        WriteRequirements required = requirements.get().orElse(null);
+        if (required == null) {
+            return new Unknown(server.key(), "internal error: this work may make no server writable");
+        }
+        Tasks tasks = context.tasks();
+        List<CompletableFuture<Decision>> others = required.otherWriters().entrySet().stream()
+                .filter(other -> !other.getKey().equals(server.key()))
+                .map(other -> tasks.fork(
+                        () -> checkOtherWriter(context.connections().to(other.getKey()), other.getValue(), tasks)))
+                .toList();
+        Decision decision;
+        try {
+            decision = checkServer(server, required.withSemiSyncOf(context.plan()), tasks);
+        } catch (ServerException e) {
+            decision = new Unknown(server.key(), String.valueOf(e.getMessage()));
+        }
+        for (CompletableFuture<Decision> other : others) {
+            Decision aboutOther = tasks.await(other);
+            decision = decision instanceof Allowed ? aboutOther : decision;
+        }
+        return decision;
+    }
+
+    /** Reads no more than it needs, because a primary that is too busy for a status query must still get its writes back. */
+    private static Decision checkServer(ServerGateway server, WriteRequirements required, Tasks tasks)
+            throws ServerException {
+
+        if (required.serverId().isPresent() && !required.serverId().get().equals(server.readServerId())) {
+            return new Refused(Cause.ANOTHER_SERVER, server.key());
+        }
+        if (required.runningSince().isPresent()
+                && server.uptime()
+                                .compareTo(
+                                        Duration.between(required.runningSince().get(), tasks.instant()))
+                        < 0
+                && server.readStatus().isReadOnly()) {
+            return new Refused(Cause.RESTARTED, server.key());
+        }
+        if (required.transactions().isEmpty() && !required.needsSemiSync()) {
+            return ALLOWED;
+        }
+        ReplicationStatus status = server.readStatus();
+        if (required.transactions().isPresent()) {
+            if (status.executed().isEmpty()) {
+                return new Unknown(server.key(), "it reports no GTIDs");
+            }
+            if (!status.executed().get().contains(required.transactions().get())) {
+                return new Refused(Cause.MISSING_TRANSACTIONS, server.key());
+            }
+        }
+        if (required.needsSemiSync() && !status.isSemiSyncSource()) {
+            return new Refused(Cause.NO_SEMI_SYNC, server.key());
+        }
+        return ALLOWED;
+    }
+
+    private static Decision checkOtherWriter(ServerGateway other, WriteRequirements.Proof proof, Tasks tasks) {
+        boolean mustAnswer = proof == WriteRequirements.Proof.READ_ONLY;
+        try (ReplyTimeout unused = ReplyTimeout.watch(List.of(other), REPLY_TIMEOUT, tasks)) {
+            if (mustAnswer && !other.isSettled()) {
+                return new Unknown(other.key(), "an earlier statement may still make it writable");
+            }
+            return other.readStatus().isReadOnly() ? ALLOWED : new Refused(Cause.OTHER_WRITER, other.key());
+        } catch (ServerException e) {
+            boolean isSilent = e.failure().isUnreachable() || e.failure().kind() == ProbeFailure.Kind.UNKNOWN_HOST;
+            return !mustAnswer && isSilent ? ALLOWED : new Unknown(other.key(), String.valueOf(e.getMessage()));
+        }
+    }
+}
