@@ -119,17 +119,14 @@ class LostCandidateTest {
     void aResumedFailoverChecksTheReplicasOfThePromotedServer(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            sim.hooks().set(HookPoint.PRE_FAILOVER, SECOND, values -> {
-                if (sim.recoveries().size() == 1) {
-                    restartCandidateWithoutItsLastTransactions(sim);
-                }
-                return true;
-            });
+            sim.hooks().set(HookPoint.PRE_FAILOVER, SECOND, values -> true);
             sim.faults().beforeStatement(statementOn("best", Kind.MAKE_WRITABLE), () -> {
                 sim.faults().crashLeader(SECOND);
                 sim.faults().suspendLease(Duration.ofSeconds(8));
             });
             cluster.killPrimaryWithLaggingReplicas("other");
+            // Before the failover has connected, so that it cannot notice the restart.
+            sim.faults().atStep(1, () -> restartCandidateWithoutItsLastTransactions(sim));
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(sim.recoveries()).hasSize(2);

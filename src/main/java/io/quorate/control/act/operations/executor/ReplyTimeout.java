@@ -3,7 +3,8 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Closes connections whose call has had no reply for a few seconds. A server whose status query hangs may still answer
@@ -14,23 +15,23 @@ public final class ReplyTimeout implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-    private final Collection<ServerGateway> servers;
+    private final Supplier<List<ServerGateway>> servers;
     private final Duration timeout;
     private final Tasks tasks;
     private volatile boolean isClosed;
 
-    private ReplyTimeout(Collection<ServerGateway> servers, Duration timeout, Tasks tasks) {
+    private ReplyTimeout(Supplier<List<ServerGateway>> servers, Duration timeout, Tasks tasks) {
         this.servers = servers;
         this.timeout = timeout;
         this.tasks = tasks;
     }
 
     /** Watches the servers' connections until the returned object is closed. */
-    public static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
+    public static ReplyTimeout watch(Supplier<List<ServerGateway>> servers, Tasks tasks) {
         return watch(servers, TIMEOUT, tasks);
     }
 
-    static ReplyTimeout watch(Collection<ServerGateway> servers, Duration timeout, Tasks tasks) {
+    static ReplyTimeout watch(Supplier<List<ServerGateway>> servers, Duration timeout, Tasks tasks) {
         ReplyTimeout replyTimeout = new ReplyTimeout(servers, timeout, tasks);
         tasks.schedule(CHECK_INTERVAL, replyTimeout::check);
         return replyTimeout;
@@ -38,7 +39,7 @@ public final class ReplyTimeout implements AutoCloseable {
 
     private void check() {
         if (!isClosed) {
-            servers.stream()
+            servers.get().stream()
                     .filter(server -> server.replyWaitTime()
                             .filter(wait -> wait.compareTo(timeout) > 0)
                             .isPresent())

@@ -174,7 +174,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                         .isPresent()) {
                     return Optional.empty();
                 }
-                if (deadline.isExpired()) {
+                if (deadline.isExpired() || reasonToStopWaiting.get().isPresent()) {
                     return Optional.of(step.source() + " lacks "
                             + sourceExecuted
                                     .map(requiredGtids::subtract)

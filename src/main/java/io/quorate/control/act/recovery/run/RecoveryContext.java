@@ -332,7 +332,7 @@ public final class RecoveryContext implements AutoCloseable {
      * Runs a plan that may still be running when the recovery ends, and reports each step to the listener. Once the
      * recovery has ended, no further step changes a server, and the last such plan to finish closes the connections.
      */
-    PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
+    public PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
         activeBackgroundRuns.incrementAndGet();
         StepGuard closedGuard =
                 () -> isClosed || hasResult() ? Optional.of("the recovery has ended") : Optional.empty();

@@ -9,6 +9,9 @@ import io.quorate.model.InstanceKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether to replace a candidate whose catch-up makes no progress. The candidate is only ranked lower, never
@@ -40,6 +43,17 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
                 .map(alternativePlan -> withCurrentStallMarked);
     }
 
+    /** The replicas from which the candidate copies transactions. */
+    public Set<InstanceKey> donors() {
+        return donorsIn(plan);
+    }
+
+    private static Set<InstanceKey> donorsIn(RecoveryPlan plan) {
+        return plan.catchUp().steps().stream()
+                .flatMap(step -> step instanceof Step.ChangeSource change ? Stream.of(change.source()) : Stream.empty())
+                .collect(Collectors.toSet());
+    }
+
     private Optional<RecoveryPlan> acceptableAlternativePlan(Measurement measurement) {
         return planner.decide(failure, measurement)
                 .fold(Optional::of, refusal -> Optional.<RecoveryPlan>empty())
@@ -52,11 +66,7 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
     private boolean waitsForBlockedDonor(RecoveryPlan alternativePlan, Measurement measurement) {
         return CandidateSet.of(failure, measurement.positions()).candidates().stream()
                 .filter(donor -> !donor.areRelayLogsApplied() && isBlocked(donor.key(), measurement))
-                .anyMatch(donor -> alternativePlan.catchUp().stages().stream()
-                        .flatMap(stage -> stage.stepsPerServer().stream())
-                        .flatMap(serverSteps -> serverSteps.steps().stream())
-                        .anyMatch(step -> step instanceof Step.ChangeSource change
-                                && change.source().equals(donor.key())));
+                .anyMatch(donor -> donorsIn(alternativePlan).contains(donor.key()));
     }
 
     private static boolean isBlocked(InstanceKey replica, Measurement measurement) {

@@ -87,7 +87,7 @@ final class SiblingMoves {
         if (movesAfterSwitch) {
             withFirstStep(roleChange, stepsPerServer).forEach(steps -> stepsAfterSwitch.add(afterSwitch(steps)));
         } else if (isByGtid && changesOnlySibling) {
-            stepsBeforeSwitch.addAll(stepsPerServer);
+            stepsPerServer.forEach(steps -> stepsBeforeSwitch.add(beforeSwitch(sibling, steps)));
         } else {
             sequentialPlans.add(plan);
         }
@@ -97,6 +97,30 @@ final class SiblingMoves {
         if (sibling.channel().filter(SiblingMoves::areBothThreadsStarted).isPresent()) {
             pausedReplicas.add(sibling.key());
         }
+    }
+
+    /**
+     * Waits until the target has what the replica has. If the primary fails now, its failover copies transactions only from direct
+     * replicas. The target will never get errant transactions, so a replica with those moves at once.
+     */
+    private ServerSteps beforeSwitch(Member sibling, ServerSteps move) {
+        if (move.steps().stream().anyMatch(Step.AwaitSourceCatchUp.class::isInstance)
+                || sibling.instance()
+                        .filter(replica -> replica.gtid().supportsOracleGtid()
+                                && !replica.gtid().hasErrant())
+                        .isEmpty()) {
+            return move;
+        }
+        List<Step> steps = new ArrayList<>();
+        for (Step step : move.steps()) {
+            if (step instanceof Step.ChangeSource) {
+                steps.add(new Step.ReadPositions(move.key()));
+                steps.add(new Step.AwaitSourceCatchUp(
+                        move.key(), pair.target().key(), planContext.policy().replicaTimeout()));
+            }
+            steps.add(step);
+        }
+        return new ServerSteps(move.key(), move.failurePolicy(), steps, move.rollback());
     }
 
     private static List<ServerSteps> withFirstStep(Optional<Step> step, List<ServerSteps> move) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -29,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a candidate's catch-up, and ends it if the positions stop advancing and {@link StalledCatchUp} finds a better
+ * Watches a candidate's catch-up, and ends it if a donor's SQL thread fails, or if
+ * the positions stop advancing and {@link StalledCatchUp} finds a better
  * candidate. Opens its own connections, because the recovery's connections are occupied by the wait. Checks run one at
  * a time.
  */
@@ -90,13 +92,39 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
             return;
         }
         try {
-            if (isStalled(readAll(stallEvaluator.plan().catchUp().servers(), /* withBlockages= */ false))) {
+            Set<InstanceKey> donors = stallEvaluator.donors();
+            Set<InstanceKey> servers =
+                    new TreeSet<>(stallEvaluator.plan().catchUp().servers());
+            servers.addAll(donors);
+            Map<InstanceKey, ReplicaPosition> positions = readAll(servers, /* withBlockages= */ false);
+            Optional<ReplicaPosition> failedDonor = positions.values().stream()
+                    .filter(position -> donors.contains(position.key()) && hasFailedSinceFreeze(position))
+                    .findFirst();
+            if (failedDonor.isPresent() && !isClosed) {
+                context.record(failedDonor.get().key() + " can no longer supply " + candidate + ": "
+                        + describe(failedDonor.get()) + "; choosing again");
+                alternativeMeasurement = Optional.of(frozenMeasurement.withPosition(failedDonor.get()));
+            } else if (isStalled(positions)) {
                 seekAlternative(readAll(frozenMeasurement.positions().keySet(), /* withBlockages= */ true));
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check the catch-up of {}; retrying", candidate, e);
         }
         schedule();
+    }
+
+    /** The next plan knows the error, and so cannot end for it again. */
+    private boolean hasFailedSinceFreeze(ReplicaPosition donor) {
+        return hasSqlError(donor)
+                && Optional.ofNullable(frozenMeasurement.positions().get(donor.key()))
+                        .filter(frozen -> !hasSqlError(frozen))
+                        .isPresent();
+    }
+
+    private boolean hasSqlError(ReplicaPosition position) {
+        return channelsInCluster(position).stream()
+                .anyMatch(channel ->
+                        !channel.sqlThread().isRunning() && channel.sqlError().isPresent());
     }
 
     private boolean isStalled(Map<InstanceKey, ReplicaPosition> latestPositions) {

@@ -142,7 +142,7 @@ final class ConnectionRecheck {
 
     private Optional<Boolean> runCheck(Replica replica, ServerCheck check) {
         ServerWriter server = context.writerTo(replica.key());
-        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(List.of(server), context.tasks())) {
+        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(() -> List.of(server), context.tasks())) {
             return Optional.of(check.test(server));
         } catch (ServerException e) {
             context.record("failed to check the connection error of " + replica.key() + ": " + e.getMessage());

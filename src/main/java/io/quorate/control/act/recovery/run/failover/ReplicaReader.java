@@ -7,11 +7,14 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads the positions of a failed primary's replicas without stopping them. */
 final class ReplicaReader {
@@ -25,21 +28,34 @@ final class ReplicaReader {
     }
 
     /**
-     * Reads the replicas' positions. An asynchronous replica that does not reply is skipped after a few seconds. A
-     * semi-sync replica gets the whole statement timeout, because it may hold the only copy of an acknowledged commit.
+     * A replica that does not reply is skipped after a few seconds. It gets the whole statement timeout only if it may hold the only
+     * copy of an acknowledged commit.
      */
     Measurement read(PrimaryFailure failure) {
         Plan readPlan = planner.planPositionReads(failure);
-        boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
-        List<ServerGateway> asyncReplicas = readPlan.servers().stream()
-                .filter(replica ->
-                        !usesSemiSync || !semiSyncOf(failure, replica).mayAcknowledge())
+        List<ServerGateway> replicas = readPlan.servers().stream()
                 .sorted()
                 .map(context.connections()::to)
                 .toList();
-        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(asyncReplicas, context.tasks())) {
-            return Measurements.of(context.run(readPlan));
+        Set<InstanceKey> answered = ConcurrentHashMap.newKeySet();
+        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(
+                () -> replicas.stream()
+                        .filter(replica -> !mayHoldOnlyCopy(failure, replica.key(), answered))
+                        .toList(),
+                context.tasks())) {
+            return Measurements.of(context.runWithListener(readPlan, step -> {
+                if (step.outcome().isSuccessful()) {
+                    answered.add(step.step().key());
+                }
+            }));
         }
+    }
+
+    private static boolean mayHoldOnlyCopy(PrimaryFailure failure, InstanceKey replica, Set<InstanceKey> answered) {
+        return semiSyncOf(failure, failure.failed()).sourceEnabled()
+                && semiSyncOf(failure, replica).mayAcknowledge()
+                && !StallPolicy.needsAcknowledgementFrom(
+                        failure.topology(), failure.failed(), other -> answered.contains(other.key()));
     }
 
     private static SemiSync semiSyncOf(PrimaryFailure failure, InstanceKey server) {
