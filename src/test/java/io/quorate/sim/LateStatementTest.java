@@ -3,14 +3,18 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.model.LostCommits;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -98,5 +102,36 @@ class LateStatementTest {
                     .allMatch(SimServer::isReplicating);
         });
         return remaining.get() == 0;
+    }
+
+    @Test
+    void commitsOfAPrimaryThatReturnsDuringADelayedPromotionAreReported() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db3").enableSemiSyncReplica();
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.faults().beginOutage("db3", Faults.Outage.CUT_FROM_NODES);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.RESET_REPLICATION,
+                            () -> sim.faults().endOutage("db1"));
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.kind() == Statement.Kind.RESET_REPLICATION,
+                            StatementOutcome.LOSE_REPLY);
+            sim.faults().beginOutage("db1", Faults.Outage.HANG);
+
+            RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
+
+            assertThat(sim.network().writes())
+                    .anyMatch(write -> write.wasAcknowledgedByReplicas()
+                            && !sim.server("db2").hasRowOf(write));
+            assertThat(result.successor()).contains(sim.key("db2"));
+            assertThat(result.isSuccessful()).isFalse();
+            assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
+        });
     }
 }

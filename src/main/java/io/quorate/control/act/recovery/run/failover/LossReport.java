@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.CommitRisk;
+import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
@@ -13,6 +14,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.SemiSyncCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +29,8 @@ import java.util.function.Predicate;
  * recorded as {@link LostCommits}, from which a critical finding follows.
  */
 final class LossReport {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final RecoveryContext context;
     private final PrimaryFailure failure;
@@ -48,6 +55,33 @@ final class LossReport {
 
     void add(Certainty certainty, List<String> descriptions) {
         descriptions.forEach(description -> risks.add(new CommitRisk(certainty, description)));
+    }
+
+    /** A semi-sync primary that came back too late may have got acknowledgements from a replica that was not stopped. */
+    void addCommitsAfterReturn(Measurement measurement, Optional<GtidSet> successorsGtids) {
+        Predicate<Member> wasStopped = replica -> replica.key().equals(successor)
+                || (measurement.positions().containsKey(replica.key())
+                        && !measurement.connectingReplicas().contains(replica.key()));
+        boolean hadAcknowledger = failure.topology().replicasOf(failure.failed()).stream()
+                .anyMatch(replica -> !wasStopped.test(replica)
+                        && SemiSyncCluster.semiSync(replica).mayAcknowledge());
+        if (!hadAcknowledger
+                || StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), wasStopped)) {
+            return;
+        }
+        boolean hasNothingMore = context.probe(failure.failed(), PROBE_TIMEOUT)
+                .flatMap(server -> server.gtid().executed())
+                .flatMap(executed -> successorsGtids.map(
+                        held -> UnreplicatedTransactions.of(executed, held).isEmpty()))
+                .orElse(false);
+        if (!hasNothingMore) {
+            risks.add(
+                    new CommitRisk(
+                            Certainty.POSSIBLE,
+                            failure.failed() + " came back while a semi-sync replica could not be stopped, so "
+                                    + successor
+                                    + " may lack acknowledged commits. Compare the servers' GTIDs before rebuilding the old primary"));
+        }
     }
 
     /** Adds what an interrupted recovery has stored. A resumed promotion can no longer compare the servers. */

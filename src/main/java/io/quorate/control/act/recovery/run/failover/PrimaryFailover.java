@@ -442,6 +442,9 @@ public final class PrimaryFailover implements Procedure {
                                         + replica + " could be stopped, so " + candidate.key()
                                         + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs")
                         .toList());
+        if (state.hasPrimaryReturnedLate) {
+            losses.addCommitsAfterReturn(state.measurement, candidate.executedGtids);
+        }
         if (candidate.lossDescription.isPresent()) {
             losses.add(
                     Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
