@@ -22,9 +22,6 @@ final class ExtraFaults {
     /** About the number of proposals, statements and hooks in a failover of four servers. */
     static final int TYPICAL_FAILOVER_STEPS = 45;
 
-    /** Added to the faults of every incident, to find rare combinations sooner. */
-    private static final int ADDED_FAULTS = Integer.getInteger("simulation.addedFaults", 0);
-
     private final Simulation sim;
     private final Faults faults;
     private final Dice dice;
@@ -39,9 +36,9 @@ final class ExtraFaults {
         this.cluster = cluster;
     }
 
-    /** Schedules up to two faults for the next steps, plus {@link #ADDED_FAULTS}. */
+    /** Schedules up to two faults for the next steps, plus {@link Simulation#addedFaults}. */
     void schedule(int stepCount) {
-        for (int left = dice.pick(List.of(0, 0, 0, 1, 1, 1, 1, 2)) + ADDED_FAULTS; left > 0; left--) {
+        for (int left = dice.pick(List.of(0, 0, 0, 1, 1, 1, 1, 2)) + sim.addedFaults; left > 0; left--) {
             atStep(dice.between(1, stepCount), dice.oneIn(2) ? this::failNode : this::failServerOrProxy);
         }
         if (dice.oneIn(12)) {

@@ -49,10 +49,17 @@ final class Scenario {
     }
 
     static Simulation.Result run(Plan plan) {
+        return run(plan, Integer.getInteger("simulation.addedFaults", 0));
+    }
+
+    static Simulation.Result run(Plan plan, int addedFaults) {
         try {
             Path directory = Files.createTempDirectory(DIRECTORY_PREFIX);
             try {
-                return Simulation.execute(plan.seed(), sim -> new Scenario(sim, plan, directory).runScript());
+                return Simulation.execute(plan.seed(), sim -> {
+                    sim.addedFaults = addedFaults;
+                    new Scenario(sim, plan, directory).runScript();
+                });
             } finally {
                 try (Stream<Path> files = Files.walk(directory)) {
                     for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -100,6 +100,10 @@ public final class Simulation {
     private Flavor flavor = Flavor.MYSQL;
     private Optional<Path> dataDirectory = Optional.empty();
     private int awaitedRecoveryCount;
+
+    /** Added to the faults of every incident, to find rare combinations sooner. */
+    int addedFaults;
+
     private int largeFleetSize = Supervisors.LARGE_FLEET_SIZE;
 
     private Simulation(EventLoop loop, long seed) {

@@ -48,7 +48,6 @@ class ThirdFaultTest {
     @ValueSource(booleans = {false, true})
     void aRollbackDoesNotMakeARestartedPrimaryWritableWithoutSemiSync(boolean leaderCrashes) {
         Simulation.run(sim -> {
-            sim.network().hideSessions();
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             start(sim);
             sim.faults().beforeStatement(on("db1", Kind.SET_READ_ONLY), () -> {

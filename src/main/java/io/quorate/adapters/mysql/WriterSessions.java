@@ -76,7 +76,8 @@ public final class WriterSessions {
         boolean isAdmitted = false;
         try {
             requireClaim(claim, session);
-            if (!session.mark()) {
+            // A fence that may arrive late is better than none.
+            if (!session.mark() && claim.kind() != WriteClaim.Kind.FENCE) {
                 throw session.refusal("other sessions hold all its named locks quorate.writer.*; end those sessions");
             }
             var unused = sweep(key, session);

@@ -26,6 +26,11 @@ public final class Mutants {
                     69,
                     new Patch("control/act/recovery/run/RecoveryContext", "lease.and(cancellation)", "cancellation")),
             new Mutant(
+                    "The leader kills no stale session",
+                    Invariant.LATE_STATEMENT,
+                    143,
+                    new Patch("adapters/mysql/WriterSessions", "session.kill(id);", "")),
+            new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
                     13,
@@ -66,7 +71,11 @@ public final class Mutants {
                     new Patch(
                             "control/act/recovery/plan/takeover/TakeoverSteps",
                             "new Step.SetReadOnly(primary.key(), true, true, timeout),",
-                            "")),
+                            ""),
+                    new Patch(
+                            "control/act/operations/executor/WriteGate",
+                            "return other.readStatus().isReadOnly()",
+                            "return other.readStatus() != null")),
             new Mutant(
                     "A takeover does not wait for the target to catch up",
                     Invariant.COMPLETE_SUCCESSOR,

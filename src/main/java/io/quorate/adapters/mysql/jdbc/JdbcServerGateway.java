@@ -33,6 +33,7 @@ import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SessionRunner;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -519,7 +520,14 @@ final class JdbcServerGateway implements ServerWriter {
 
         void prepare(ServerConnection connection) throws SQLException {
             claim.ifPresent(held -> connection.requireAdmissionBy(session -> sessions.admit(key(), held, session)));
-            var unused = sweep(connection);
+            try {
+                var unused = sweep(connection);
+            } catch (SQLException e) {
+                // The server must stay monitored. An admission sweeps again, and fails with this error.
+                if (!SqlErrors.leavesConnectionUsable(e)) {
+                    throw e;
+                }
+            }
         }
 
         @Override

@@ -187,6 +187,7 @@ final class ServerStepsRun {
     /** Repeats a step whose statement was lost or not sent, once the earlier attempt can no longer take effect. */
     private Optional<String> runOrRepeat(Step step, StepCalls calls, ServerWriter connection) throws ServerException {
         ServerException lostCall = null;
+        Deadline stepTime = tasks.deadline(step.timeout());
         for (int attempt = 1; ; attempt++) {
             int earlierLosses = context.writers().lostCallCount(step.key());
             try {
@@ -200,7 +201,8 @@ final class ServerStepsRun {
                 }
             } catch (ServerException e) {
                 boolean isLost = context.writers().lostCallCount(step.key()) > earlierLosses;
-                if ((isLost || e.isChangeUnconfirmed()) && StepEffects.isConfirmed(step, connection)) {
+                if ((isLost || e.isChangeUnconfirmed())
+                        && StepEffects.isConfirmed(step, connection, stepTime::elapsed)) {
                     return Optional.empty();
                 }
                 lostCall = isLost ? e : lostCall;

@@ -10,6 +10,8 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /** Reads a server to find out whether a step whose connection broke has taken effect. */
 final class StepEffects {
@@ -36,7 +38,7 @@ final class StepEffects {
      * False if the effect is absent or cannot be read. A server that should become writable is never confirmed here,
      * because it may have restarted writable, without the settings of the preceding steps.
      */
-    static boolean isConfirmed(Step step, ServerGateway server) {
+    static boolean isConfirmed(Step step, ServerGateway server, Supplier<Duration> stepTime) {
         try {
             if (step instanceof Step.StopReplication stop) {
                 return server.readStatus()
@@ -52,7 +54,10 @@ final class StepEffects {
             }
             if (step instanceof Step.SetReadOnly fence && fence.readOnly()) {
                 ReplicationStatus status = server.readStatus();
-                return status.isReadOnly() && (status.isSuperReadOnly() || !fence.superReadOnly() || isMariaDb(status));
+                return status.isReadOnly()
+                        && (status.isSuperReadOnly() || !fence.superReadOnly() || isMariaDb(status))
+                        // A primary that is read-only because it has restarted may have lost its last commits.
+                        && server.uptime().compareTo(stepTime.get()) >= 0;
             }
             return false;
         } catch (ServerException unreadable) {
