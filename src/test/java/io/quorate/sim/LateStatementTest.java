@@ -3,6 +3,9 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.LostCommits;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.Flavor;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,6 +136,47 @@ class LateStatementTest {
             assertThat(result.successor()).contains(sim.key("db2"));
             assertThat(result.isSuccessful()).isFalse();
             assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
+        });
+    }
+
+    @Test
+    void aPrimaryThatReturnsWhileAStatementIsRepeatedKeepsItsRole() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2", "db3");
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            Predicate<Statement> beginsPromotion = statement -> statement.text().equals("STOP REPLICA");
+            sim.faults().beforeStatement(beginsPromotion, () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+            sim.faults().onStatement(beginsPromotion, StatementOutcome.LOSE_REQUEST);
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.settle();
+            assertThat(sim.server("db1").isWritable()).isTrue();
+            assertThat(List.of(sim.server("db2"), sim.server("db3"))).allMatch(SimServer::isReplicating);
+        });
+    }
+
+    @Test
+    void aStepThatTheNextLeaderKillsCountsAsInterrupted() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2");
+            sim.network().setStatementDelay(DELAY);
+            sim.start();
+            sim.faults().beforeStatement(statement -> true, sim.faults()::transferLeadership);
+            sim.faults().onStatement(statement -> true, StatementOutcome.DELAY);
+            sim.network().hideSessions();
+
+            OperationReport report = sim.await(sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(OperationRequest.of(new SwitchReadOnly(sim.key("db1"), /* readOnly= */ true), "dba"))
+                    .toCompletableFuture());
+
+            assertThat(((OperationReport.FinishedRun) report).report().guardRejection())
+                    .isPresent();
+            sim.sleep(DELAY);
+            assertThat(sim.server("db1").isWritable()).isTrue();
         });
     }
 }

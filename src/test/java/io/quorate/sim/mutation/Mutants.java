@@ -28,12 +28,12 @@ public final class Mutants {
             new Mutant(
                     "The leader kills no stale session",
                     Invariant.LATE_STATEMENT,
-                    143,
+                    43,
                     new Patch("adapters/mysql/WriterSessions", "session.kill(id);", "")),
             new Mutant(
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
-                    13,
+                    6,
                     new Patch(
                             FAILOVER,
                             "FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));",

@@ -64,7 +64,7 @@ public record PlanReport(
 
     private static boolean abortsPlan(ServerStepsReport report) {
         boolean isRejectedByGuard =
-                report.failure().map(f -> f.outcome().isRejectedByGuard()).orElse(false);
+                report.failure().flatMap(f -> f.outcome().interruption()).isPresent();
         return isRejectedByGuard || report.serverSteps().failurePolicy() == FailurePolicy.ABORT;
     }
 
@@ -72,8 +72,7 @@ public record PlanReport(
     public Optional<String> guardRejection() {
         return servers.stream()
                 .flatMap(s -> s.failure().stream())
-                .filter(f -> f.outcome().isRejectedByGuard())
-                .map(f -> f.outcome().reason())
+                .flatMap(f -> f.outcome().interruption().stream())
                 .findFirst();
     }
 

@@ -180,7 +180,9 @@ final class ServerStepsRun {
                 return new StepOutcome.RejectedByGuard(rejection.get());
             }
             return new StepOutcome.Failed(
-                    String.valueOf(e.getMessage()), step.changesServer() && mayHaveTakenEffect(e));
+                    String.valueOf(e.getMessage()),
+                    step.changesServer() && mayHaveTakenEffect(e),
+                    e.isChangeUnconfirmed() ? context.writers().leaseLoss() : Optional.empty());
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
@@ -43,6 +44,10 @@ public final class ServerWriters implements AutoCloseable {
     /** A separate connection, for statements that only keep clients from writing. The caller closes it. */
     public ServerWriter openFence(InstanceKey key) {
         return lostCalls.watch(gateways.forChanges(key, claim.asFence()));
+    }
+
+    Optional<String> leaseLoss() {
+        return claim.lease().rejectionReason();
     }
 
     /** How many calls to the server have ended because a request or its reply was lost. */

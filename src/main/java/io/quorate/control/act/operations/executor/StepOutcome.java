@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
+import java.util.Optional;
+
 /** How one step ended. */
 public sealed interface StepOutcome {
 
@@ -10,8 +12,14 @@ public sealed interface StepOutcome {
      * The step failed, or its result is unknown.
      *
      * @param isEffectUnknown whether the statement may have taken effect, because the reply was lost
+     * @param leaseLoss why the node no longer leads, if the connection broke then. The next leader may have killed the session
      */
-    record Failed(String reason, boolean isEffectUnknown) implements StepOutcome {}
+    record Failed(String reason, boolean isEffectUnknown, Optional<String> leaseLoss) implements StepOutcome {
+
+        public Failed(String reason, boolean isEffectUnknown) {
+            this(reason, isEffectUnknown, Optional.empty());
+        }
+    }
 
     /** The step did not run, because the {@link StepGuard} rejected it. */
     record RejectedByGuard(String reason) implements StepOutcome {}
@@ -26,6 +34,13 @@ public sealed interface StepOutcome {
 
     default boolean isRejectedByGuard() {
         return this instanceof RejectedByGuard;
+    }
+
+    /** Why this node may not go on, so that the work must be resumed instead of being recorded as failed. */
+    default Optional<String> interruption() {
+        return this instanceof Failed failed
+                ? failed.leaseLoss()
+                : Optional.of(reason()).filter(text -> isRejectedByGuard());
     }
 
     /** Whether the step may have taken effect although it failed. */

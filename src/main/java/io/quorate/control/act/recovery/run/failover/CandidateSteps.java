@@ -3,10 +3,13 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
+import java.util.List;
 
 /**
  * Runs steps on the candidate of a {@link PrimaryFailover}, and excludes a server from promotion if a step fails on it.
@@ -25,6 +28,15 @@ final class CandidateSteps {
 
     boolean run(ChosenCandidate candidate, Plan steps) throws FailoverAborted {
         return evaluateReport(candidate, context.run(steps));
+    }
+
+    boolean promote(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
+        return steps.isEmpty()
+                || run(
+                        candidate,
+                        Plan.of(Stage.of(
+                                "Promote " + candidate.key(),
+                                new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.ABORT, steps))));
     }
 
     /**

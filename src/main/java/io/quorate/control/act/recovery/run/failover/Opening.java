@@ -24,8 +24,8 @@ import java.util.Set;
  */
 final class Opening {
 
-    /** After this time, the old primary is pinged again before an attempt. */
-    private static final Duration PING_VALIDITY = Duration.ofMillis(800);
+    /** After this time, the old primary is pinged again before a step that cannot be undone. */
+    static final Duration PING_VALIDITY = Duration.ofMillis(800);
 
     private final RecoveryContext context;
     private final DeadPrimaryPlanner planner;

@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
@@ -375,6 +376,7 @@ public final class PrimaryFailover implements Procedure {
     /** Checks that the candidate has executed everything that the replicas received, then resets its replication. */
     private boolean promote(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.PROMOTE);
+        Deadline returnCheck = tasks.deadline(Opening.PING_VALIDITY);
         InstanceKey key = candidate.key();
         Plan readPlan = Plan.of(Stage.of(
                 "Check that " + key + " has all transactions",
@@ -408,9 +410,18 @@ public final class PrimaryFailover implements Procedure {
         }
         awaitIntent();
         FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
+        List<Step> steps = candidate.plan.promotion().steps();
+        int stopCount = (int)
+                steps.stream().takeWhile(Step.StopReplication.class::isInstance).count();
+        if (!candidateSteps.promote(candidate, steps.subList(0, stopCount))) {
+            return false;
+        }
+        if (returnCheck.isExpired()) {
+            abortIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+        }
         FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
         state.resetCandidates.add(key);
-        return candidateSteps.run(candidate, candidate.plan.promotion());
+        return candidateSteps.promote(candidate, steps.subList(stopCount, steps.size()));
     }
 
     // Make writable

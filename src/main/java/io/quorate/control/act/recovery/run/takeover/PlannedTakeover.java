@@ -265,7 +265,7 @@ final class PlannedTakeover implements Procedure {
     /** Returns the GTIDs that the primary has executed; empty without GTIDs. */
     private Optional<GtidSet> setPrimaryReadOnly() throws TakeoverAborted {
         PlanReport report = runner.run(plan.setPrimaryReadOnly(policy.maxWriteOutage()));
-        // If the step was interrupted, the statement was never sent, so there are no writes to restore.
+        // If the step was interrupted, it sent nothing or has lost its session, so this node cannot restore writes.
         abortIfInterrupted(report.guardRejection());
         abortIfFailed(report);
         return Optional.ofNullable(report.statuses().get(plan.primary())).flatMap(ReplicationStatus::executed);
