@@ -207,7 +207,7 @@ final class Connection {
         if (kind == Statement.Kind.MAKE_WRITABLE && knownIncarnation != sessionServerIncarnation) {
             throw SimServer.exception(ProbeFailure.Kind.SERVER_ERROR, 0, key + " has restarted since it was checked");
         }
-        Request request = new Request(kind, text, change);
+        SentStatement request = new SentStatement(this, Objects.requireNonNull(session), kind, text, change);
         Optional<WriterSessions.Admission> admitted = Optional.ofNullable(admission);
         admitted.ifPresent(open -> open.setChanging(true));
         hasSentChange = true;
@@ -266,7 +266,7 @@ final class Connection {
         return target;
     }
 
-    private void send(Request request) throws ServerException {
+    private void send(SentStatement request) throws ServerException {
         int incarnationAtSend = sessionServerIncarnation;
         SimServer target;
         try {
@@ -299,48 +299,6 @@ final class Connection {
         }
         awaitReply(target, request.execution::isDone);
         request.execution.throwIfFailed();
-    }
-
-    /** A changing statement on its way. */
-    private final class Request {
-        final Statement.Kind kind;
-        final String text;
-        final BlockingChange change;
-        final StatementExecution execution = new StatementExecution();
-        final long sentAt = now();
-        final ServerSession sender = Objects.requireNonNull(session);
-        final long epoch = gateways.lastEpoch();
-        long abandonedAt = Long.MAX_VALUE;
-
-        Request(Statement.Kind kind, String text, BlockingChange change) {
-            this.kind = kind;
-            this.text = text;
-            this.change = change;
-        }
-
-        Statement statement(SimServer server) {
-            return new Statement(
-                    gateways.node,
-                    claim,
-                    server,
-                    kind,
-                    text,
-                    sentAt,
-                    server.leaderReads.haveOvertaken(epoch, abandonedAt));
-        }
-
-        void begin(SimServer server) {
-            sender.begin(kind, execution);
-            change.begin(server, execution);
-        }
-
-        void beginLate(SimServer server) {
-            sender.hasHeldRequest = false;
-            if (!sender.isKilled) {
-                network.reportLateStatement(statement(server));
-                begin(server);
-            }
-        }
     }
 
     /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */

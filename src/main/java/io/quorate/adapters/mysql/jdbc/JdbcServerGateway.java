@@ -2,20 +2,15 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.BinaryLogs;
-import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.MySqlSettings;
-import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
-import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
-import io.quorate.adapters.mysql.ServerWriter;
-import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.UserQuery;
-import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.connection.ConnectionGuard;
 import io.quorate.adapters.mysql.connection.ServerConnection;
@@ -25,7 +20,6 @@ import io.quorate.adapters.mysql.probe.InstanceReader;
 import io.quorate.adapters.mysql.probe.ProbeRows;
 import io.quorate.adapters.mysql.probe.ProbeScript;
 import io.quorate.adapters.mysql.probe.ServerKeyResolver;
-import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.probe.ServerUptime;
 import io.quorate.adapters.mysql.resolve.KnownPeers;
 import io.quorate.adapters.mysql.resolve.RegisteredNames;
@@ -38,24 +32,19 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
-import io.quorate.model.ScheduledEvents;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Implements {@link ServerWriter} with MySQL Connector/J, for all flavors. */
-final class JdbcServerGateway implements ServerWriter {
+/** Implements {@link ServerGateway} with MySQL Connector/J, for all flavors. */
+sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter {
 
     /** Added to the timeout of a call that waits inside the server. */
-    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
     /**
      * Extra time before the watchdog aborts a ping. The socket timeout already ends the ping of an unresponsive server,
@@ -63,20 +52,20 @@ final class JdbcServerGateway implements ServerWriter {
      */
     private static final Duration PING_GRACE_PERIOD = Duration.ofSeconds(30);
 
-    private final ConnectionGuard guard;
-    private final WriterSessions sessions;
-    private final Optional<WriteClaim> claim;
+    final ConnectionGuard guard;
+    final WriterSessions sessions;
+
     private final Supplier<MySqlSettings> settingsSupplier;
     private MySqlSettings settings;
     private final KnownPeers peers;
-    private final RegisteredNames registeredNames;
+    final RegisteredNames registeredNames;
     private final Function<MySqlSettings.TimeLimits, Limits> limitsSelector;
-    private volatile Duration callTimeout;
-    private final ProbeScript script;
-    private final KnownProcess knownProcess = new KnownProcess();
+    volatile Duration callTimeout;
+    final ProbeScript script;
+    final KnownProcess knownProcess = new KnownProcess();
     private InstanceReader reader;
-    private final ReplicationCommands commands;
-    private final NetTimeoutOverride netTimeoutOverride;
+    final ReplicationCommands commands;
+    final NetTimeoutOverride netTimeoutOverride;
     private final BinaryLogs.Writer binaryLogs;
     private final TransactionHistory.Writer history;
     private final ChannelSettings.Writer channelSettings;
@@ -85,33 +74,34 @@ final class JdbcServerGateway implements ServerWriter {
     private volatile BooleanSupplier areVariableNamesOutdated = () -> false;
 
     /**
-     * @param claim empty if sessions need no admission
      * @param accounts used to log in to a clone donor
      * @param settingsSupplier read again before each probe
      * @param limitsSelector selects the timeouts of this gateway
      */
-    JdbcServerGateway(
+    record Parts(
             ConnectionGuard guard,
             WriterSessions sessions,
-            Optional<WriteClaim> claim,
+
             Supplier<MySqlSettings> settingsSupplier,
             Accounts accounts,
             KnownPeers peers,
             RegisteredNames registeredNames,
             NetTimeoutOverride netTimeoutOverride,
             ServerUptime uptime,
-            Function<MySqlSettings.TimeLimits, Limits> limitsSelector) {
-        this.netTimeoutOverride = netTimeoutOverride;
-        this.guard = guard;
-        this.sessions = sessions;
-        this.claim = claim;
-        this.settingsSupplier = settingsSupplier;
+            Function<MySqlSettings.TimeLimits, Limits> limitsSelector) {}
+
+    JdbcServerGateway(Parts parts) {
+        this.netTimeoutOverride = parts.netTimeoutOverride();
+        this.guard = parts.guard();
+        this.sessions = parts.sessions();
+
+        this.settingsSupplier = parts.settingsSupplier();
         this.settings = settingsSupplier.get();
-        this.peers = peers;
-        this.registeredNames = registeredNames;
-        this.limitsSelector = limitsSelector;
+        this.peers = parts.peers();
+        this.registeredNames = parts.registeredNames();
+        this.limitsSelector = parts.limitsSelector();
         this.callTimeout = limitsSelector.apply(settings.limits()).call();
-        this.script = new ProbeScript(guard.key(), settings.probing(), uptime);
+        this.script = new ProbeScript(guard.key(), settings.probing(), parts.uptime());
         String credentialsQuery = settings.probing().queries().getOrDefault(UserQuery.REPLICATION_CREDENTIALS, "");
         this.commands = new ReplicationCommands(script, credentialsQuery);
         this.reader = new InstanceReader(settings.probing(), peers);
@@ -119,7 +109,7 @@ final class JdbcServerGateway implements ServerWriter {
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
-        this.cloning = new JdbcCloning(calls, accounts);
+        this.cloning = new JdbcCloning(calls, parts.accounts());
         this.channelSettings = new JdbcChannelSettings(
                 calls, commands, credentialsQuery, settings.probing().replicationAccount());
     }
@@ -153,22 +143,11 @@ final class JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public void admit() throws ServerException {
-        call(callTimeout, connection -> {
-            connection.admit();
-            return readServerId(connection);
-        });
-    }
-
-    @Override
-    public OptionalLong sessionId() {
-        return guard.sessionId();
-    }
-
-    @Override
     public boolean isSettled() throws ServerException {
         return call(callTimeout, this::sweep);
     }
+
+    void beforeCall(ServerConnection connection) {}
 
     private boolean sweep(ServerConnection connection) throws SQLException {
         return connection.untracked(session -> sessions.sweep(key(), new SessionCommands(session)));
@@ -249,7 +228,7 @@ final class JdbcServerGateway implements ServerWriter {
         return call(callTimeout, this::readServerId);
     }
 
-    private String readServerId(Session session) throws SQLException {
+    String readServerId(Session session) throws SQLException {
         return knownProcess.serverId(session, script.loadProfile(session).has("server_uuid"));
     }
 
@@ -263,7 +242,7 @@ final class JdbcServerGateway implements ServerWriter {
         return call(callTimeout, this::readStatus);
     }
 
-    private ReplicationStatus readStatus(Session session) throws SQLException {
+    ReplicationStatus readStatus(Session session) throws SQLException {
         return reader.readStatus(script.readStatus(session));
     }
 
@@ -273,76 +252,11 @@ final class JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
-        call(callTimeout, connection -> commands.startUntil(connection, channel, until));
-    }
-
-    @Override
-    public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
-        call(callTimeout, connection -> {
-            if (threads != ReplicationThreads.IO) {
-                new PartialTransaction(this::readStatus, commands, channel).rollBack(connection);
-            }
-            return commands.stop(connection, channel, threads);
-        });
-    }
-
-    @Override
-    public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
-        call(callTimeout, connection -> commands.start(connection, channel, threads));
-    }
-
-    @Override
-    public void startReplicationWithShortTimeout(String channel) throws ServerException {
-        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
-        call(callTimeout, connection -> {
-            reconnection.startWithShortTimeout(connection);
-            return true;
-        });
-    }
-
-    @Override
-    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
-            throws ServerException {
-        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
-        return call(callTimeout, connection -> {
-            commands.unstoredAccounts().requireRestartable(connection, channel);
-            return reconnection.attempt(connection, timeout, mayStart);
-        });
-    }
-
-    @Override
     public void requireRestartable(String channel) throws ServerException {
         call(callTimeout, connection -> {
             commands.unstoredAccounts().requireRestartable(connection, channel);
             return true;
         });
-    }
-
-    @Override
-    public void restoreNetTimeout() throws ServerException {
-        if (netTimeoutOverride.isLowered()) {
-            call(callTimeout, connection -> {
-                netTimeoutOverride.restore(connection);
-                return true;
-            });
-        }
-    }
-
-    @Override
-    public void restoreNetTimeout(long lowered, long original) throws ServerException {
-        call(callTimeout, connection -> {
-            netTimeoutOverride.undo(connection, new NetTimeoutOverride.TimeoutChange(original, lowered));
-            return true;
-        });
-    }
-
-    @Override
-    public Optional<String> tryConnecting(
-            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
-            throws ServerException {
-        return new TrialChannel(this, new TimedCalls(), commands, netTimeoutOverride)
-                .connect(source, credentials, options);
     }
 
     @Override
@@ -366,92 +280,6 @@ final class JdbcServerGateway implements ServerWriter {
         return call(
                 timeout.plus(GRACE_PERIOD),
                 connection -> set.isEmpty() || commands.awaitExecuted(connection, set, timeout));
-    }
-
-    @Override
-    public void changeSource(String channel, SourceChange change) throws ServerException {
-        SourceChange resolvedChange = registeredNames.withRegisteredName(change);
-        call(callTimeout, connection -> {
-            commands.changeSource(connection, channel, resolvedChange);
-            return true;
-        });
-    }
-
-    @Override
-    public void resetReplication(String channel) throws ServerException {
-        call(callTimeout, connection -> commands.run(connection, dialect -> dialect.resetReplicaAll(channel)));
-    }
-
-    @Override
-    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
-            throws ServerException {
-        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
-        call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
-            if (!readOnly) {
-                knownProcess.requireUnchanged(connection);
-            }
-            commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
-            return true;
-        });
-    }
-
-    @Override
-    public void setSemiSyncSource(boolean enabled) throws ServerException {
-        call(callTimeout, connection -> {
-            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncSourceVariable, enabled);
-            return true;
-        });
-    }
-
-    @Override
-    public void setSemiSyncReplica(boolean enabled) throws ServerException {
-        call(callTimeout, connection -> {
-            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);
-            return true;
-        });
-    }
-
-    @Override
-    public void loadSemiSyncPlugins() throws ServerException {
-        call(callTimeout, connection -> {
-            SemiSyncPlugins.install(connection, script.reloadProfile(connection));
-            return script.reloadProfile(connection);
-        });
-    }
-
-    @Override
-    public void limitSemiSyncStopWait() throws ServerException {
-        call(callTimeout, connection -> {
-            SemiSyncPlugins.limitStopWait(connection, script.loadProfile(connection));
-            return true;
-        });
-    }
-
-    @Override
-    public void configureSemiSync(SemiSyncSettings semiSyncSettings) throws ServerException {
-        call(callTimeout, connection -> {
-            commands.configureSemiSync(connection, semiSyncSettings);
-            return true;
-        });
-    }
-
-    @Override
-    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-        call(
-                callTimeout,
-                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).enable(events));
-    }
-
-    @Override
-    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-        call(
-                callTimeout,
-                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events));
-    }
-
-    @Override
-    public void killQuery(long connectionId) throws ServerException {
-        call(callTimeout, connection -> connection.query(Statements.killQuery(connectionId)));
     }
 
     @Override
@@ -489,19 +317,19 @@ final class JdbcServerGateway implements ServerWriter {
         guard.close();
     }
 
-    private <T> T call(Duration timeout, ConnectionFunction<T> call) throws ServerException {
+    <T> T call(Duration timeout, ConnectionFunction<T> call) throws ServerException {
         return guard.call(timeout, new GatewayCall<T>((connection, deadline) -> call.apply(connection)));
     }
 
     /** Runs calls with the gateway's timeout. */
-    private final class TimedCalls implements SessionRunner {
+    final class TimedCalls implements SessionRunner {
         @Override
         public <T> T call(SessionCallback<T> call) throws ServerException {
             return JdbcServerGateway.this.call(callTimeout, call::run);
         }
     }
 
-    private interface ConnectionFunction<T> {
+    interface ConnectionFunction<T> {
         T apply(ServerConnection connection) throws SQLException, ServerException;
     }
 
@@ -519,7 +347,7 @@ final class JdbcServerGateway implements ServerWriter {
         }
 
         void prepare(ServerConnection connection) throws SQLException {
-            claim.ifPresent(held -> connection.requireAdmissionBy(session -> sessions.admit(key(), held, session)));
+            beforeCall(connection);
             try {
                 var unused = sweep(connection);
             } catch (SQLException e) {

@@ -126,8 +126,8 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        JdbcServerGateway gateway = gateway(
-                key, Optional.empty(), () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
+        JdbcServerGateway gateway = new JdbcServerGateway(
+                parts(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe())));
         gateway.rereadVariableNamesIf(() -> serversWithOutdatedVariableNames.remove(key));
         return gateway;
     }
@@ -139,31 +139,27 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
-        return forOperations(key, Optional.empty());
+        return new JdbcServerGateway(partsForOperations(key));
     }
 
-    private ServerWriter forOperations(InstanceKey key, Optional<WriteClaim> claim) {
+    private JdbcServerGateway.Parts partsForOperations(InstanceKey key) {
         MySqlSettings settingsSnapshot = settings;
-        return gateway(
-                key,
-                claim,
-                () -> settingsSnapshot,
-                limits -> new Limits(limits.operationRead(), limits.operationRead()));
+        return parts(key, () -> settingsSnapshot, limits -> new Limits(limits.operationRead(), limits.operationRead()));
     }
 
     @Override
     public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
-        return forOperations(key, Optional.of(claim));
+        return new JdbcServerWriter(partsForOperations(key), claim);
     }
 
     @Override
     public ServerWriter forChanges(InstanceKey key, WriteClaim claim, Duration timeout) {
-        return gateway(key, Optional.of(claim), () -> settings, limits -> new Limits(timeout, timeout));
+        return new JdbcServerWriter(parts(key, () -> settings, limits -> new Limits(timeout, timeout)), claim);
     }
 
     @Override
     public ServerGateway withTimeout(InstanceKey key, Duration timeout) {
-        return gateway(key, Optional.empty(), () -> settings, limits -> new Limits(timeout, timeout));
+        return new JdbcServerGateway(parts(key, () -> settings, limits -> new Limits(timeout, timeout)));
     }
 
     /** Creates a connection for write probes, which connects on first use. */
@@ -229,9 +225,8 @@ public final class JdbcServerGateways implements ServerGateways {
         }
     }
 
-    private JdbcServerGateway gateway(
+    private JdbcServerGateway.Parts parts(
             InstanceKey key,
-            Optional<WriteClaim> claim,
             Supplier<MySqlSettings> settingsSupplier,
             Function<MySqlSettings.TimeLimits, Limits> limits) {
         ConnectionGuard guard = new ConnectionGuard(
@@ -240,10 +235,9 @@ public final class JdbcServerGateways implements ServerGateways {
                 watchdog,
                 limits.apply(settings.limits()).read(),
                 settings.limits().connectionLifetime());
-        return new JdbcServerGateway(
+        return new JdbcServerGateway.Parts(
                 guard,
                 sessions,
-                claim.filter(WriteClaim::needsAdmission),
                 settingsSupplier,
                 accounts,
                 peers,

@@ -1,0 +1,203 @@
+package io.quorate.adapters.mysql.jdbc;
+
+import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.connection.ServerConnection;
+import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/** Adds the changing statements to a gateway. */
+final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
+
+    private final WriteClaim claim;
+
+    JdbcServerWriter(Parts parts, WriteClaim claim) {
+        super(parts);
+        this.claim = claim;
+    }
+
+    @Override
+    void beforeCall(ServerConnection connection) {
+        if (claim.needsAdmission()) {
+            connection.requireAdmissionBy(session -> sessions.admit(key(), claim, session));
+        }
+    }
+
+    @Override
+    public void admit() throws ServerException {
+        call(callTimeout, connection -> {
+            connection.admit();
+            return readServerId(connection);
+        });
+    }
+
+    @Override
+    public OptionalLong sessionId() {
+        return guard.sessionId();
+    }
+
+    @Override
+    public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
+        call(callTimeout, connection -> commands.startUntil(connection, channel, until));
+    }
+
+    @Override
+    public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
+        call(callTimeout, connection -> {
+            if (threads != ReplicationThreads.IO) {
+                new PartialTransaction(this::readStatus, commands, channel).rollBack(connection);
+            }
+            return commands.stop(connection, channel, threads);
+        });
+    }
+
+    @Override
+    public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
+        call(callTimeout, connection -> commands.start(connection, channel, threads));
+    }
+
+    @Override
+    public void startReplicationWithShortTimeout(String channel) throws ServerException {
+        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
+        call(callTimeout, connection -> {
+            reconnection.startWithShortTimeout(connection);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart)
+            throws ServerException {
+        Reconnection reconnection = new Reconnection(this::readStatus, commands, channel, netTimeoutOverride);
+        return call(callTimeout, connection -> {
+            commands.unstoredAccounts().requireRestartable(connection, channel);
+            return reconnection.attempt(connection, timeout, mayStart);
+        });
+    }
+
+    @Override
+    public void restoreNetTimeout() throws ServerException {
+        if (netTimeoutOverride.isLowered()) {
+            call(callTimeout, connection -> {
+                netTimeoutOverride.restore(connection);
+                return true;
+            });
+        }
+    }
+
+    @Override
+    public void restoreNetTimeout(long lowered, long original) throws ServerException {
+        call(callTimeout, connection -> {
+            netTimeoutOverride.undo(connection, new NetTimeoutOverride.TimeoutChange(original, lowered));
+            return true;
+        });
+    }
+
+    @Override
+    public Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException {
+        return new TrialChannel(this, new TimedCalls(), commands, netTimeoutOverride)
+                .connect(source, credentials, options);
+    }
+
+    @Override
+    public void changeSource(String channel, SourceChange change) throws ServerException {
+        SourceChange resolvedChange = registeredNames.withRegisteredName(change);
+        call(callTimeout, connection -> {
+            commands.changeSource(connection, channel, resolvedChange);
+            return true;
+        });
+    }
+
+    @Override
+    public void resetReplication(String channel) throws ServerException {
+        call(callTimeout, connection -> commands.run(connection, dialect -> dialect.resetReplicaAll(channel)));
+    }
+
+    @Override
+    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
+            throws ServerException {
+        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
+        call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
+            if (!readOnly) {
+                knownProcess.requireUnchanged(connection);
+            }
+            commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
+            return true;
+        });
+    }
+
+    @Override
+    public void setSemiSyncSource(boolean enabled) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncSourceVariable, enabled);
+            return true;
+        });
+    }
+
+    @Override
+    public void setSemiSyncReplica(boolean enabled) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);
+            return true;
+        });
+    }
+
+    @Override
+    public void loadSemiSyncPlugins() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.install(connection, script.reloadProfile(connection));
+            return script.reloadProfile(connection);
+        });
+    }
+
+    @Override
+    public void limitSemiSyncStopWait() throws ServerException {
+        call(callTimeout, connection -> {
+            SemiSyncPlugins.limitStopWait(connection, script.loadProfile(connection));
+            return true;
+        });
+    }
+
+    @Override
+    public void configureSemiSync(SemiSyncSettings semiSyncSettings) throws ServerException {
+        call(callTimeout, connection -> {
+            commands.configureSemiSync(connection, semiSyncSettings);
+            return true;
+        });
+    }
+
+    @Override
+    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(
+                callTimeout,
+                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).enable(events));
+    }
+
+    @Override
+    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(
+                callTimeout,
+                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events));
+    }
+
+    @Override
+    public void killQuery(long connectionId) throws ServerException {
+        call(callTimeout, connection -> connection.query(Statements.killQuery(connectionId)));
+    }
+}
