@@ -3,22 +3,26 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.LostCommits;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerLocation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -177,6 +181,27 @@ class LateStatementTest {
                     .isPresent();
             sim.sleep(DELAY);
             assertThat(sim.server("db1").isWritable()).isTrue();
+        });
+    }
+
+    @Test
+    void anIsolationFenceWhoseReplyIsLostEndsWithTheIsolation(@TempDir Path directory) {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2");
+            sim.server("db1").setLocation(new ServerLocation("east", "", ""));
+            sim.server("db2").setLocation(new ServerLocation("west", "", ""));
+            sim.configure(RecoveryKeys.FENCE_ISOLATED_PRIMARY, true);
+            sim.guardIsolation(directory);
+            sim.start();
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_READ_ONLY, StatementOutcome.LOSE_REPLY);
+
+            sim.faults().isolateDataCenter("node1", sim.checkedClusters().get(0), Duration.ofSeconds(6));
+            sim.await("the fence", sim.server("db1")::isReadOnly);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofSeconds(30)))
+                    .isTrue();
         });
     }
 }

@@ -200,12 +200,7 @@ public final class IsolationGuard {
                     return;
                 }
                 unconfirmedFences.putIfAbsent(key, status.isSemiSyncSource());
-                ForcedReadOnly.set(
-                        server,
-                        services.gateways().forChanges(key, claim),
-                        /* superReadOnly= */ true,
-                        READ_ONLY_TIMEOUT,
-                        services.tasks());
+                setReadOnly(server, claim);
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
                         key,
@@ -228,6 +223,24 @@ public final class IsolationGuard {
                     dataCenter,
                     key,
                     e.getMessage());
+        }
+    }
+
+    /** Reads the server if the reply is lost. The quorum may be back before the next check, and nobody would end the fence. */
+    private void setReadOnly(ServerWriter server, WriteClaim claim) throws ServerException {
+        long startedAt = services.tasks().nanoTime();
+        try {
+            ForcedReadOnly.set(
+                    server,
+                    services.gateways().forChanges(server.key(), claim),
+                    /* superReadOnly= */ true,
+                    READ_ONLY_TIMEOUT,
+                    services.tasks());
+        } catch (ServerException e) {
+            if (!server.readStatus().isReadOnly()
+                    || server.uptime().toNanos() < services.tasks().nanoTime() - startedAt) {
+                throw e;
+            }
         }
     }
 
