@@ -15,7 +15,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The connections on which one query, operation or recovery reads. Each is opened once, shared by all its plans, and closed at the end.
+ * The connections on which one query, operation or recovery reads. Each is opened once,
+ * shared by all its plans, and closed at the end.
  * Thread-safe.
  */
 public final class ServerConnections implements AutoCloseable {

@@ -26,7 +26,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads a candidate again after a step that should make it writable has ended with an unknown effect, or was refused. The candidate may
+ * Reads a candidate again after a step that should make it writable has ended with an unknown effect,
+ * or was refused. The candidate may
  * be writable, unchanged, or a new process that has lost its semi-sync settings and some transactions.
  *
  * @param topology the cluster before the promotion

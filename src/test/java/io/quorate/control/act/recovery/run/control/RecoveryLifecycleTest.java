@@ -401,11 +401,8 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(result.errors())
-                .first()
-                .asString()
-                .startsWith("db2:3306: reset replication: failed after")
-                .contains("done before: stop replication");
+        assertThat(result.errors()).first().asString().startsWith("db2:3306: reset replication: failed after");
+        assertThat(incident.servers.server("db2").calls()).contains("stop BOTH");
         assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
