@@ -12,6 +12,7 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,26 @@ class SelectionTest {
                     .containsAllEntriesOf(sim.server("ahead").rows());
             assertThat(sim.recoveries().get(1).result().orElseThrow().isSuccessful())
                     .isTrue();
+        });
+    }
+
+    @Test
+    void aTakeoverWaitsForItsTargetUpToTheLagLimit() {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, "target", "ahead");
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ZERO, values -> {
+                sim.faults().delayReceiver("target", Duration.ofSeconds(15));
+
+                return true;
+            });
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofMillis(500), values -> true);
+            sim.start();
+
+            var unused = sim.takeOver("primary", Optional.of("target"));
+            RecoveryRecord takeover = cluster.awaitRecovery();
+
+            assertThat(takeover.successor()).contains(sim.key("target"));
+            assertThat(durationOf(takeover)).isGreaterThan(Duration.ofSeconds(12));
         });
     }
 

@@ -18,7 +18,9 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.health.SemiSyncVerdict;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -111,12 +113,14 @@ final class SiblingMoves {
                         .isEmpty()) {
             return move;
         }
+        Duration limit = Collections.max(List.of(
+                planContext.policy().replicaTimeout(),
+                planContext.policy().thresholds().maintenanceLag()));
         List<Step> steps = new ArrayList<>();
         for (Step step : move.steps()) {
             if (step instanceof Step.ChangeSource) {
                 steps.add(new Step.ReadPositions(move.key()));
-                steps.add(new Step.AwaitSourceCatchUp(
-                        move.key(), pair.target().key(), planContext.policy().replicaTimeout()));
+                steps.add(new Step.AwaitSourceCatchUp(move.key(), pair.target().key(), limit));
             }
             steps.add(step);
         }

@@ -212,8 +212,8 @@ final class PlannedTakeover implements Procedure {
             PlanReport report = runner.run(move);
             abortIfInterrupted(report.guardRejection());
             if (!report.failures().isEmpty()) {
-                throw new TakeoverAborted(
-                        "not all replicas could be moved: " + String.join("; ", TakeoverStepRunner.failures(report)));
+                throw new TakeoverAborted("not all replicas could be moved: "
+                        + String.join("; ", TakeoverStepRunner.failures(report)) + "; writes were not stopped");
             }
         }
     }
