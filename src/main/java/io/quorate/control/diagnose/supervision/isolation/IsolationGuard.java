@@ -226,7 +226,7 @@ public final class IsolationGuard {
         }
     }
 
-    /** Reads the server if the reply is lost. The quorum may be back before the next check, and nobody would end the fence. */
+    /** Reads the server if the reply is lost. An unrecorded fence would stay in place after the Raft quorum returns. */
     private void setReadOnly(ServerWriter server, WriteClaim claim) throws ServerException {
         long startedAt = services.tasks().nanoTime();
         try {
