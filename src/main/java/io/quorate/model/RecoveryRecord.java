@@ -305,6 +305,28 @@ public record RecoveryRecord(
                 .isPresent();
     }
 
+    /** Has no effect while the recovery runs. */
+    public RecoveryRecord withShortBlockPeriod() {
+        Instant end = ended.filter(at -> Duration.between(at, activeUntil).compareTo(SHORT_BLOCK_PERIOD) > 0)
+                .map(at -> at.plus(SHORT_BLOCK_PERIOD))
+                .orElse(activeUntil);
+        return new RecoveryRecord(
+                id,
+                uid,
+                kind,
+                failure,
+                node,
+                epoch,
+                detectionId,
+                startedAt,
+                end,
+                ended,
+                result,
+                acknowledgement,
+                intent,
+                hasPendingHooks);
+    }
+
     public RecoveryRecord acknowledged(Acknowledgement newAcknowledgement) {
         return new RecoveryRecord(
                 id,

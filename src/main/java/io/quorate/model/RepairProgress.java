@@ -19,10 +19,6 @@ public record RepairProgress(
 
     public static final String TAG = "replication-repair";
 
-    /** For a replica that a recovery is about to repoint in the background, and that should replicate afterwards. */
-    public static final RepairProgress BEFORE_REPOINT =
-            new RepairProgress(Problem.FORMER_PRIMARY, State.ATTEMPTED, 0, "", /* mayHaveStoppedThreads= */ true, "");
-
     /** A refusal can list GTID sets of any length. */
     private static final int MAX_REASON_LENGTH = 500;
 

@@ -115,6 +115,10 @@ public record ServerStatus(
         return state == State.FENCE_PENDING || state == State.FENCED;
     }
 
+    public boolean isRepointPending() {
+        return state == State.REPOINT_PENDING;
+    }
+
     /** Whether the server has neither rejoined nor been released. */
     public boolean isUnresolved() {
         return state != State.REJOINED && state != State.RELEASED;

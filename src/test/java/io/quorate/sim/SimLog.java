@@ -90,6 +90,9 @@ final class SimLog implements ReplicatedLog {
         if (tasks.isCrashed()) {
             return proposal.result;
         }
+        if (!supports(proposal.change.format())) {
+            loop.fail(new InvariantViolation(Invariant.NO_EXCEPTION, "an older node cannot apply " + proposal.change));
+        }
         raft.notifyProposed(node, proposal.change);
         if (knownLeadership.leader().isEmpty()) {
             fail(proposal, new LogUnavailable("there is no leader"));
@@ -230,6 +233,11 @@ final class SimLog implements ReplicatedLog {
                 .values()
                 .stream()
                 .anyMatch(expiryNanos -> expiryNanos > from);
+    }
+
+    @Override
+    public boolean supports(int format) {
+        return format <= raft.supportedFormat;
     }
 
     @Override

@@ -51,6 +51,9 @@ final class SimRaft {
     private long electionAt;
     private long leaseSuspendedUntil;
 
+    /** The newest log format that all nodes support. */
+    int supportedFormat = Integer.getInteger("simulation.format", Formats.CURRENT);
+
     SimRaft(EventLoop loop, int nodeCount) {
         this.loop = loop;
         this.nodeCount = nodeCount;

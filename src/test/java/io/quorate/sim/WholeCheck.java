@@ -151,6 +151,9 @@ final class WholeCheck {
         if (server.isOffline() || server.isNetTimeoutLowered()) {
             return Optional.of(server + " keeps offline_mode or a lowered replica_net_timeout");
         }
+        if (sim.state().clusterIntents().changing(server.key()).isPresent()) {
+            return Optional.of(server + " keeps an entry in the intent");
+        }
         return UNFINISHED_WORK_TAGS.stream()
                 // This tag means nothing on a server without a source.
                 .filter(tag -> server.source().isPresent() || !tag.equals(StatementChecks.RECONNECT_TAG))

@@ -7,6 +7,7 @@ public sealed interface Change
                 RegistrationChange,
                 UserChange,
                 RecoveryChange,
+                IntentChange,
                 RestoreChange,
                 HousekeepingChange,
                 KeyValueChange,

@@ -74,6 +74,11 @@ public sealed interface ClusterChange extends Change {
             SortedMap<String, String> remainingOverrides = ServerMetadata.minus(overrides, from);
             return Transition.done(state.with(state.clusters().renamed(from, to))
                     .with(state.recoveries().withStatuses(this::withNewPrimary))
+                    .with(InstanceKey.parse(from)
+                            .flatMap(oldPrimary -> InstanceKey.parse(to)
+                                    .map(newPrimary ->
+                                            state.clusterIntents().withPrimaryChanged(oldPrimary, newPrimary)))
+                            .orElseGet(state::clusterIntents))
                     .with(state.metadata()
                             .withAliasOverrides(
                                     override.isEmpty()

@@ -22,8 +22,10 @@ public final class Formats {
 
     public static final int V6 = 6;
 
+    public static final int V7 = 7;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V6;
+    public static final int CURRENT = V7;
 
     private Formats() {}
 

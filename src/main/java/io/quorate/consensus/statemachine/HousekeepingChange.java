@@ -34,7 +34,9 @@ public sealed interface HousekeepingChange extends Change {
                     .with(state.registrations().withoutExpired(at, historyCutoff))
                     .with(state.audits().withoutOlderThan(historyCutoff))
                     .with(state.operations().withoutExpired(at))
-                    .with(state.clusters().withoutExpired(at)));
+                    .with(state.clusters().withoutExpired(at))
+                    .with(state.clusterIntents()
+                            .withoutExpired(state.recoveries(), state.fleet().known())));
         }
     }
 

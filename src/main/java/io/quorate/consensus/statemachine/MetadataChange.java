@@ -223,10 +223,11 @@ public sealed interface MetadataChange extends Change {
             ServerMetadata metadata = state.metadata();
             SortedMap<String, String> remaining =
                     ServerMetadata.minus(metadata.tags().getOrDefault(key, TreePMap.empty()), name);
-            return Transition.done(state.with(metadata.withTags(
-                    remaining.isEmpty()
-                            ? ServerMetadata.minus(metadata.tags(), key)
-                            : ServerMetadata.plus(metadata.tags(), key, remaining))));
+            return Transition.done(state.with(state.clusterIntents().withTagRemoved(key, name))
+                    .with(metadata.withTags(
+                            remaining.isEmpty()
+                                    ? ServerMetadata.minus(metadata.tags(), key)
+                                    : ServerMetadata.plus(metadata.tags(), key, remaining))));
         }
     }
 

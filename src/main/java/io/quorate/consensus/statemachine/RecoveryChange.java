@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
@@ -7,6 +8,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -123,11 +126,25 @@ public sealed interface RecoveryChange extends Change {
     /**
      * Records what a recovery is about to change, so that the next leader can resume it. Refused unless the recovery is
      * running in this epoch, so a deposed leader finds out before it changes any server.
+     *
+     * @param cluster what the recovery adds to its cluster's intent; empty before log format 7
      */
     record RecordIntent(
             String uid,
             long epoch,
-            @JsonProperty("undertaking") RecoveryRecord.RecoveryIntent intent) implements RecoveryChange {
+            @JsonProperty("undertaking") RecoveryRecord.RecoveryIntent intent,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClusterIntent> cluster)
+            implements RecoveryChange {
+
+        public RecordIntent(String uid, long epoch, RecoveryRecord.RecoveryIntent intent) {
+            this(uid, epoch, intent, Optional.empty());
+        }
+
+        @Override
+        public int format() {
+            return cluster.isEmpty() ? Formats.V1 : Formats.V7;
+        }
+
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
@@ -137,10 +154,12 @@ public sealed interface RecoveryChange extends Change {
                 return Transition.refused(state, "recovery " + uid + " is not running in epoch " + epoch);
             }
             RecoveryRecord recovery = history.recovery(uid).orElseThrow();
-            return Transition.done(state.with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
-                    .withStatuses(statuses -> intent.successor()
-                            .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
-                            .orElse(statuses))));
+            return Transition.done(state.with(
+                            cluster.map(state.clusterIntents()::with).orElseGet(state::clusterIntents))
+                    .with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
+                            .withStatuses(statuses -> intent.successor()
+                                    .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
+                                    .orElse(statuses))));
         }
     }
 
@@ -149,17 +168,42 @@ public sealed interface RecoveryChange extends Change {
      * recovery may have published another server. {@link Outcome.Done} carries the store's revision.
      *
      * @param deletes the old primary's keys for which the successor has no value
+     * @param required what the successor holds; empty to keep the required GTIDs, and before log format 7
      */
-    record PublishSuccessor(String uid, SortedMap<String, String> puts, SortedSet<String> deletes)
+    record PublishSuccessor(
+            String uid,
+            SortedMap<String, String> puts,
+            SortedSet<String> deletes,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RequiredGtids> required)
             implements RecoveryChange {
+
+        public PublishSuccessor(String uid, SortedMap<String, String> puts, SortedSet<String> deletes) {
+            this(uid, puts, deletes, Optional.empty());
+        }
+
+        @Override
+        public int format() {
+            return required.isEmpty() ? Formats.V1 : Formats.V7;
+        }
+
+        private ClusterIntents intentsAfter(RecoveryRecord recovery, ReplicatedState state) {
+            ClusterIntents intents = state.clusterIntents();
+            return recovery.intent()
+                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                    .map(successor -> intents.changed(
+                            intents.of(recovery, state.recoveries()),
+                            intent -> intent.withPrimary(successor, uid).withRequired(required.or(intent::required))))
+                    .orElse(intents);
+        }
+
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
             return history.recoveries().stream()
                     .filter(r -> r.uid().equals(uid) && r.isRunning())
                     .findFirst()
-                    .map(running ->
-                            state.with(history.withStatuses(statuses -> statuses.withSuccessorPublished(running))))
+                    .map(running -> state.with(intentsAfter(running, state))
+                            .with(history.withStatuses(statuses -> statuses.withSuccessorPublished(running))))
                     .map(new KeyValueChange.WriteKeyValues(List.of(), puts, deletes)::applyTo)
                     .orElseGet(() -> Transition.refused(
                             state, "recovery " + uid + " is not running, so its successor was not published"));
@@ -189,8 +233,29 @@ public sealed interface RecoveryChange extends Change {
     /**
      * Ends a recovery. Its block period continues, but is shortened if the recovery changed no server. A successful
      * recovery also ends the detections of the failed server.
+     *
+     * @param settled the servers that leave the cluster's intent; empty before log format 7
      */
-    record ResolveRecovery(String uid, RecoveryRecord.Result result, Instant at) implements RecoveryChange {
+    record ResolveRecovery(
+            String uid,
+            RecoveryRecord.Result result,
+            Instant at,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<InstanceKey> settled)
+            implements RecoveryChange {
+
+        public ResolveRecovery {
+            settled = settled == null ? List.of() : List.copyOf(settled);
+        }
+
+        public ResolveRecovery(String uid, RecoveryRecord.Result result, Instant at) {
+            this(uid, result, at, List.of());
+        }
+
+        @Override
+        public int format() {
+            return settled.isEmpty() ? Formats.V1 : Formats.V7;
+        }
+
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
@@ -200,13 +265,15 @@ public sealed interface RecoveryChange extends Change {
             }
             InstanceKey failedServer = recovery.get().failure().key();
             return Transition.done(
-                    state.with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
-                            .withStatuses(statuses ->
-                                    statuses.withRecoveryEnded(recovery.get().withResult(result, at)))
-                            .withDetections(
-                                    d -> result.isSuccessful()
-                                            && d.failure().key().equals(failedServer),
-                                    d -> d.withActivePeriodEndedAt(at))),
+                    state.with(state.clusterIntents()
+                                    .withRecoveryEnded(recovery.get().withResult(result, at), settled, history))
+                            .with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
+                                    .withStatuses(statuses -> statuses.withRecoveryEnded(
+                                            recovery.get().withResult(result, at)))
+                                    .withDetections(
+                                            d -> result.isSuccessful()
+                                                    && d.failure().key().equals(failedServer),
+                                            d -> d.withActivePeriodEndedAt(at))),
                     recovery.get().id());
         }
     }

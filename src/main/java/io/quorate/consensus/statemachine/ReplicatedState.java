@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.intent.ClusterIntent;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ import java.util.function.Function;
  * @param activatedFormat the log format that was last activated; empty while format 1 is in use
  * @param alerts empty until an alert state is stored, which needs format 4; read {@link #alertState()} instead
  * @param jobs empty until a job is stored, which needs format 6; read {@link #jobRegistry()} instead
+ * @param intents empty while no cluster has an intent, which needs format 7; read {@link #clusterIntents()} instead
  */
 public record ReplicatedState(
         FleetState fleet,
@@ -40,7 +42,8 @@ public record ReplicatedState(
         ClusterRegistry clusters,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AlertState> alerts,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<JobRegistry> jobs) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<JobRegistry> jobs,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ClusterIntents> intents) {
 
     public static final ReplicatedState EMPTY = new ReplicatedState(
             FleetState.EMPTY,
@@ -63,7 +66,7 @@ public record ReplicatedState(
         activatedFormat.ifPresent(Formats::requireSupported);
     }
 
-    /** Creates a state without alerts and jobs. */
+    /** Creates a state without alerts, jobs and intents. */
     public ReplicatedState(
             FleetState fleet,
             ServerMetadata metadata,
@@ -87,6 +90,7 @@ public record ReplicatedState(
                 clusters,
                 activatedFormat,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -96,6 +100,16 @@ public record ReplicatedState(
 
     public JobRegistry jobRegistry() {
         return jobs.orElse(JobRegistry.EMPTY);
+    }
+
+    public ClusterIntents clusterIntents() {
+        return intents.orElse(ClusterIntents.EMPTY);
+    }
+
+    /** The intent that has an entry for the server, or names it as the primary. */
+    public Optional<ClusterIntent> intentOf(InstanceKey server) {
+        return DerivedIntents.changing(this, recoveries.serverStatuses(), server)
+                .or(() -> clusterIntents().ofPrimary(server));
     }
 
     /** The log format in use (see {@link Formats}); never decreases. */
@@ -118,7 +132,8 @@ public record ReplicatedState(
                         clusters,
                         Optional.of(format),
                         alerts,
-                        jobs);
+                        jobs,
+                        intents);
     }
 
     /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
@@ -172,6 +187,11 @@ public record ReplicatedState(
         return edited(draft -> draft.jobs = Optional.of(newJobs));
     }
 
+    ReplicatedState with(ClusterIntents newIntents) {
+        return edited(draft -> draft.intents =
+                Optional.of(newIntents).filter(all -> !all.byPrimary().isEmpty()));
+    }
+
     private ReplicatedState edited(Consumer<Draft> change) {
         Draft draft = new Draft();
         change.accept(draft);
@@ -187,7 +207,8 @@ public record ReplicatedState(
                 draft.clusters,
                 draft.activatedFormat,
                 draft.alerts,
-                draft.jobs);
+                draft.jobs,
+                draft.intents);
     }
 
     private final class Draft {
@@ -203,5 +224,6 @@ public record ReplicatedState(
         Optional<Integer> activatedFormat = ReplicatedState.this.activatedFormat;
         Optional<AlertState> alerts = ReplicatedState.this.alerts;
         Optional<JobRegistry> jobs = ReplicatedState.this.jobs;
+        Optional<ClusterIntents> intents = ReplicatedState.this.intents;
     }
 }

@@ -92,6 +92,9 @@ public final class StateCodec {
         names.put("abandon-recovery", RecoveryChange.AbandonRecovery.class);
         names.put("ack-recovery", RecoveryChange.Acknowledge.class);
         names.put("set-recoveries-disabled", RecoveryChange.SetRecoveriesDisabled.class);
+        names.put("add-server-intent", IntentChange.AddServerIntent.class);
+        names.put("drop-server-intent", IntentChange.DropServerIntent.class);
+        names.put("drop-required-gtids", IntentChange.DropRequiredGtids.class);
         names.put("restore-recoveries", RestoreRecoveries.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveExpired.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);

@@ -55,7 +55,8 @@ public record Backup(Instant takenAt, ReplicatedState state) {
                         fullState.clusters(),
                         fullState.activatedFormat(),
                         Optional.empty(),
-                        fullState.jobs()));
+                        fullState.jobs(),
+                        /* intents= */ Optional.empty()));
     }
 
     /** Writes the backup and closes the stream. Returns the size in bytes before compression. */

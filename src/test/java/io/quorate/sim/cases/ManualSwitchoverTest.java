@@ -32,7 +32,7 @@ class ManualSwitchoverTest {
             if (leaderChanges == 2) {
                 sim.faults()
                         .beforeStatement(
-                                statementOn("replica1", Kind.START_REPLICATION), sim.faults()::transferLeadership);
+                                statementOn("replica2", Kind.START_REPLICATION), sim.faults()::transferLeadership);
             }
 
             var unused = sim.takeOver("primary", Optional.of("replica1"));

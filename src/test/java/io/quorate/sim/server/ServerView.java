@@ -100,7 +100,7 @@ final class ServerView {
                 server.clusterAlias,
                 "",
                 false,
-                true,
+                server.canSupplyAccount(),
                 new ServerImpairments(
                         false,
                         server.channel.applier.isWaitingForSemiSync() ? sqlState(server.channel) : "",

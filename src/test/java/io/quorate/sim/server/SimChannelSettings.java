@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The channel settings of a simulated server. Every server returns the replication credentials, as if
+ * The channel settings of a simulated server. By default, every server returns the replication credentials, as if
  * {@code ReplicationCredentialsQuery} were configured.
  */
 record SimChannelSettings(Connection connection) implements ChannelSettings.Writer {
@@ -32,7 +32,8 @@ record SimChannelSettings(Connection connection) implements ChannelSettings.Writ
     public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
         connection.requireDefaultChannel(channel);
         return connection.read(
-                server -> Optional.of(ReplicationCredentials.of(SimServer.REPLICATION_USER, Secret.of("simulated"))));
+                server -> Optional.of(ReplicationCredentials.of(SimServer.REPLICATION_USER, Secret.of("simulated")))
+                        .filter(account -> server.canSupplyAccount()));
     }
 
     @Override

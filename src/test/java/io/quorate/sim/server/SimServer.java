@@ -84,6 +84,7 @@ public final class SimServer {
 
     boolean isNetTimeoutSetByQuorate;
     boolean isGtidStrict = true;
+    private boolean isAccountConfigured = true;
     boolean isDurable = true;
     boolean hasRelayLogRecovery;
     boolean hasBackupLock;
@@ -351,6 +352,15 @@ public final class SimServer {
     /** Sets whether replication starts with the server. False corresponds to {@code skip_replica_start}. */
     public void setStartsReplication(boolean isEnabled) {
         startsReplication = isEnabled;
+    }
+
+    /** As without {@code ReplicationUser}: only a MySQL server that has the account can supply it. */
+    public void hideReplicationAccount() {
+        isAccountConfigured = false;
+    }
+
+    boolean canSupplyAccount() {
+        return isAccountConfigured || (!isMariaDb() && !channel.user.isEmpty());
     }
 
     /** Sets what probes report for {@code sync_binlog} and {@code innodb_flush_log_at_trx_commit}. */

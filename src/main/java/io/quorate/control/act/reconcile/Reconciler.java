@@ -11,7 +11,6 @@ import io.quorate.control.act.reconcile.plan.DurabilityRules;
 import io.quorate.control.act.reconcile.plan.FenceRules;
 import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.control.act.reconcile.plan.RepairRules.Trigger;
-import io.quorate.control.act.reconcile.plan.RepointRules;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -21,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,7 +203,10 @@ public final class Reconciler {
 
     private SortedSet<InstanceKey> serversWithUnfinishedWork(ReplicatedState state) {
         SortedSet<InstanceKey> keys = new TreeSet<>();
-        statuses.of(state).all().stream().filter(RepointRules::isPending).forEach(status -> keys.add(status.key()));
+        state.clusterIntents().unfinishedServers().forEach(keys::add);
+        statuses.of(state).all().stream()
+                .filter(ServerStatus::isRepointPending)
+                .forEach(status -> keys.add(status.key()));
         state.metadata().tags().forEach((key, tags) -> {
             if (!Collections.disjoint(tags.keySet(), RepairRules.UNFINISHED_WORK_TAGS)) {
                 keys.add(key);

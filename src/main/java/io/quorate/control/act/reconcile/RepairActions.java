@@ -92,8 +92,10 @@ final class RepairActions {
             return RESTORE_RETRY_INTERVAL;
         } else if (repair instanceof ServerRepair.EndIsolationFence endFence) {
             new IsolationAction(services, endFence, lease).run();
-        } else if (repair instanceof ServerRepair.Repoint repoint) {
-            return repoint(repoint, memory, lease);
+        } else if (repair instanceof ServerRepair.Converge converge) {
+            return converge(converge, memory, lease);
+        } else if (repair instanceof ServerRepair.Commit commit) {
+            services.tasks().await(services.log().propose(commit.change()));
         } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
             return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
         } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
@@ -165,16 +167,16 @@ final class RepairActions {
         }
     }
 
-    private Duration repoint(ServerRepair.Repoint repair, RepairMemory memory, LeaderLease lease) {
-        if (reconnects.isRunning(repair.status().key())) {
+    private Duration converge(ServerRepair.Converge repair, RepairMemory memory, LeaderLease lease) {
+        if (reconnects.isRunning(repair.key())) {
             // The reconnect could start the I/O thread again, and fetch events from the old primary.
             return Duration.ZERO;
         }
-        RepointAttempts attempts = memory.repointAttempts
-                .filter(earlierAttempts -> earlierAttempts.status().equals(repair.status()))
-                .orElseGet(() -> new RepointAttempts(services, repair.status()));
-        memory.repointAttempts = Optional.of(attempts);
-        return attempts.attempt(repair, lease);
+        ConvergenceAction action = memory.convergence
+                .filter(earlier -> earlier.recoveryUid().equals(repair.entry().recoveryUid()))
+                .orElseGet(() -> new ConvergenceAction(services, repair, isUnreachable, this::runAndAwait));
+        memory.convergence = Optional.of(action);
+        return action.attempt(repair, lease);
     }
 
     private void runOperation(ServerRepair.RunOperation repair, RepairMemory memory, LeaderLease lease) {

@@ -39,7 +39,7 @@ final class RepairMemory {
      */
     String rejoinEndedRecoveryUid = "";
 
-    Optional<RepointAttempts> repointAttempts = Optional.empty();
+    Optional<ConvergenceAction> convergence = Optional.empty();
 
     Optional<Instant> startTimeWhenLastReadOnly() {
         return startTimeWhenLastReadOnly;

@@ -14,7 +14,6 @@ import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
-import io.quorate.control.act.reconcile.plan.RepointRules;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.control.diagnose.analysis.IoThreadStopReason;
@@ -22,6 +21,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import java.time.Duration;
 import java.util.Optional;
@@ -169,7 +169,7 @@ final class ReplicaReconnect {
             }
         }
         if (isUnfinished && channelBefore.isPresent() && isRepointPending()) {
-            // Keep the tag. RepointAttempts reads it to learn that Quorate, not an operator, stopped the replica.
+            // Keep the tag. ConvergenceAction reads it to learn that Quorate, not an operator, stopped the replica.
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         boolean isFinishedByOther = isUnfinished
@@ -263,7 +263,7 @@ final class ReplicaReconnect {
                         .recoveries()
                         .serverStatuses()
                         .of(key)
-                        .filter(RepointRules::isPending)
+                        .filter(ServerStatus::isRepointPending)
                         .isPresent();
     }
 

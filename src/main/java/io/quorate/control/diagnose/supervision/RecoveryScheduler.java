@@ -338,7 +338,8 @@ final class RecoveryScheduler {
         return new RecoveryGate.GateState(
                 history().areRecoveriesDisabled(),
                 history().recoveries(),
-                history().serverStatuses().byKey());
+                history().serverStatuses().byKey(),
+                services.recovery().log().state()::intentOf);
     }
 
     private RecoveryGate.Decision evaluateGate(

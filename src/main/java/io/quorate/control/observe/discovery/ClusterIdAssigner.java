@@ -18,6 +18,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -97,10 +98,24 @@ public final class ClusterIdAssigner {
                 .map(recovery -> recovery.failure().key());
         Stream<InstanceKey> attachedTargets = clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
-                .filter(member -> !member.isLastCheckValid()
-                        && member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                .filter(member -> (!member.isLastCheckValid()
+                                && member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                        || isResetCandidate(state, member))
                 .map(Member::key);
         return Stream.concat(beingReplaced, attachedTargets).collect(Collectors.toSet());
+    }
+
+    /** Such a server looks like a read-only primary, but is still a member of its cluster. */
+    private static boolean isResetCandidate(ReplicatedState state, Member member) {
+        return member.isLastCheckValid()
+                && member.instance()
+                        .filter(server -> server.isReadOnly() && !server.isReplica())
+                        .isPresent()
+                && state.clusterIntents()
+                        .changing(member.key())
+                        .flatMap(intent -> intent.server(member.key()))
+                        .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE && entry.isRollback())
+                        .isPresent();
     }
 
     /**

@@ -336,6 +336,7 @@ final class OperationRun {
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
         returnToService.recordRejoinIfSuccessful(finishedRun);
         returnToService.cancelPendingUndo(finishedRun);
+        returnToService.adoptReplicationChanges(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;
     }

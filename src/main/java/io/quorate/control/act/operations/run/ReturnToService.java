@@ -2,8 +2,10 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.IntentChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Step;
@@ -56,6 +58,23 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
                     .flatMap(PendingUndo::inTags)
                     .ifPresent(undo ->
                             tasks.await(log.propose(new MetadataChange.DeleteTag(request.key(), PendingUndo.TAG))));
+        }
+    }
+
+    /** An operation that has stopped, moved or reset a replica overrules what a recovery has left to do there. */
+    void adoptReplicationChanges(FinishedRun report) {
+        for (ServerStepsReport server : report.isDone() ? report.report().servers() : List.<ServerStepsReport>of()) {
+            boolean isOverruled = server.hasCompleted(Step.ChangeSource.class)
+                    || (server.hasCompleted(Step.StopReplication.class)
+                            && !server.hasCompleted(Step.StartReplication.class));
+            log.state()
+                    .clusterIntents()
+                    .changing(server.key())
+                    .flatMap(intent -> intent.server(server.key()))
+                    .filter(entry -> isOverruled)
+                    .ifPresent(entry -> tasks.await(log.propose(
+                                    new IntentChange.DropServerIntent(server.key(), entry, /* isRolledBack= */ false))
+                            .handle((outcome, failure) -> failure == null)));
         }
     }
 

@@ -36,7 +36,7 @@ public final class FenceRules {
 
     /**
      * Whether these rules apply to a server with this status. A replica that still has to be repointed is handled by
-     * {@link RepointRules}.
+     * {@link ConvergenceRule}.
      */
     public static boolean appliesTo(ServerStatus status) {
         return status.isUnresolved() && status.state() != State.REPOINT_PENDING;

@@ -1,6 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import java.util.List;
@@ -22,6 +23,7 @@ public final class RepairRules {
             OriginalNetTimeout.TAG,
             IsolationFence.TAG,
             SemiSyncSettings.PENDING_TAG,
+            PendingUndo.TAG,
             ReservedTags.REPLACED_SOURCE_TAG);
 
     /** The event that causes a rule to be evaluated. */
@@ -35,7 +37,7 @@ public final class RepairRules {
         CLUSTER_PROBE,
         /** An observation of the cluster's current primary, as recorded in the server's status. */
         PRIMARY_PROBE,
-        /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or a pending repoint. */
+        /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or an unfinished intent. */
         TIMER
     }
 
@@ -52,10 +54,10 @@ public final class RepairRules {
         FINISH_RECONNECT(Queue.OTHER, Trigger.TIMER),
         RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
-        REPOINT(Queue.OTHER, Trigger.TIMER),
+        CONVERGE(Queue.OTHER, Trigger.TIMER),
         UNDO(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
-        REPLACED_SOURCE(Queue.OTHER, Trigger.PROBE),
+        REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
         REPAIR_REPLICATION(Queue.OTHER, Trigger.PROBE),
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -90,10 +92,10 @@ public final class RepairRules {
             case FINISH_RECONNECT -> ReconnectRules.finishOrphanedReconnect(facts);
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
-            case REPOINT -> RepointRules.nextRepair(facts);
+            case CONVERGE -> ConvergenceRule.nextRepair(facts);
             case UNDO -> UndoRules.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
-            case REPLACED_SOURCE -> ReplacedSourceRule.nextRepair(facts);
+            case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
             case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
             case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);

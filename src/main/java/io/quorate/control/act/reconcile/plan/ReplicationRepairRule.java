@@ -129,7 +129,7 @@ public final class ReplicationRepairRule {
                         .isPresent()
                 || facts.status()
                         .filter(status -> status.isUnresolved()
-                                && (status.role() != ServerStatus.Role.REPLICA || RepointRules.isPending(status)))
+                                && (status.role() != ServerStatus.Role.REPLICA || status.isRepointPending()))
                         .isPresent()
                 || facts.tag(ReconnectIntent.TAG).isPresent()
                 || facts.activity().isReconnecting(key)

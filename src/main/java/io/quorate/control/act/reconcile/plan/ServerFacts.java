@@ -5,6 +5,8 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.Policies;
+import io.quorate.model.Annotations;
+import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The input of the repair rules for one server.
@@ -118,6 +121,19 @@ public record ServerFacts(
     boolean isDowntimedByOperator() {
         Downtime downtime = state.metadata().downtimes().get(key);
         return downtime != null && downtime.isActiveAt(now) && !downtime.isLostInRecovery();
+    }
+
+    /** Whether an operator has begun a downtime of the server or its cluster since the given time, and so has stepped in. */
+    boolean hasDowntimeSince(InstanceKey server, Instant time) {
+        Annotations annotations = state.annotationsIn(server.toString()).apply(server);
+        return Stream.concat(
+                        annotations
+                                .ownDowntimeAt(now)
+                                .filter(downtime -> !downtime.isLostInRecovery())
+                                .map(Downtime::begins)
+                                .stream(),
+                        annotations.clusterDowntimeAt(now).map(ClusterDowntime::begins).stream())
+                .anyMatch(time::isBefore);
     }
 
     /** The claim that keeps a repair from changing the server now. */

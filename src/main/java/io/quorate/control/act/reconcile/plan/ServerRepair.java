@@ -1,5 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -9,6 +10,8 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -54,8 +57,15 @@ public sealed interface ServerRepair {
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
 
-    /** Makes one attempt to repoint a replica that could not be repointed during the recovery. */
-    record Repoint(ServerStatus status, RecoveryRecord recovery) implements ServerRepair {}
+    /** Makes one attempt to bring a server to its entry in the intent. */
+    record Converge(InstanceKey key, ClusterIntent intent) implements ServerRepair {
+        public ServerIntent entry() {
+            return intent.server(key).orElseThrow();
+        }
+    }
+
+    /** Changes only the replicated state. */
+    record Commit(Change change) implements ServerRepair {}
 
     /**
      * Attaches a former primary or lost replica to the current primary once the server is reachable again.

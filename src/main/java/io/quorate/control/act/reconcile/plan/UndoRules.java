@@ -7,16 +7,11 @@ import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.plan.move.Compatibility;
-import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
-import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
-import io.quorate.model.ClusterDowntime;
 import io.quorate.model.ClusterScope;
-import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
@@ -24,12 +19,8 @@ import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/**
- * Carries out a {@link PendingUndo} once the servers answer again: restores the primary's writes, resumes a takeover,
- * or attaches a candidate whose replication was reset.
- */
+/** Carries out a primary's {@link PendingUndo} once the servers answer again: restores its writes, or resumes a takeover. */
 final class UndoRules {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -61,7 +52,7 @@ final class UndoRules {
                     .byUidOrNumber(Long.toString(undo.recoveryId()))
                     .map(recovery -> recovery.failure().key())
                     .orElse(facts.key());
-            return new UndoRules(facts, undo, primary).nextRepair();
+            return primary.equals(facts.key()) ? new UndoRules(facts, undo, primary).nextRepair() : Optional.empty();
         });
     }
 
@@ -75,18 +66,9 @@ final class UndoRules {
         return probedSinceLastAttempt(facts.key()).flatMap(this::nextRepair);
     }
 
-    /** Once the primary has been replaced, a reset candidate is a lost replica, and rejoins only if the policy says so. */
     private boolean isSuperseded() {
-        InstanceKey current = currentPrimary();
-        return facts.statuses().isFenced(current)
-                || (!current.equals(primary)
-                        && (List.of(primary, current).contains(facts.key())
-                                || facts.policies()
-                                                .of(current.toString())
-                                                .recovery()
-                                                .lostServers()
-                                                .rejoinMode()
-                                        == RejoinMode.NEVER));
+        return facts.statuses().isFenced(primary)
+                || attempts.stream().anyMatch(attempt -> attempt.successor().isPresent());
     }
 
     private boolean isGivenUp() {
@@ -102,24 +84,16 @@ final class UndoRules {
      * {@code RecoverNonWriteableMaster} from making a second server writable.
      */
     private boolean isTargetInDoubt() {
-        return facts.key().equals(primary)
-                && attempts.stream()
-                        .filter(RecoveryRecord::isPlanned)
-                        .flatMap(takeover -> candidateOf(takeover).stream())
-                        .filter(target -> facts.state().fleet().known().contains(target))
-                        .anyMatch(target -> probedSinceLastAttempt(target).isEmpty());
-    }
-
-    private InstanceKey currentPrimary() {
         return attempts.stream()
-                .flatMap(attempt -> attempt.successor().stream())
-                .findFirst()
-                .orElse(primary);
+                .filter(RecoveryRecord::isPlanned)
+                .flatMap(takeover -> candidateOf(takeover).stream())
+                .filter(target -> facts.state().fleet().known().contains(target))
+                .anyMatch(target -> probedSinceLastAttempt(target).isEmpty());
     }
 
     private Optional<ServerRepair> nextRepair(Instance server) {
-        boolean hasPrimaryRestarted = facts.key().equals(primary)
-                && Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), undo.since());
+        boolean hasPrimaryRestarted =
+                Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), undo.since());
         if (hasPrimaryRestarted && !isTargetInDoubt()) {
             return Optional.of(removeTag);
         }
@@ -129,7 +103,7 @@ final class UndoRules {
         if (hasPrimaryRestarted || isGivenUp() || facts.areRecoveriesDisabled() || !server.isReadOnly()) {
             return Optional.empty();
         }
-        return facts.key().equals(primary) ? restoreWrites() : attachCandidate();
+        return restoreWrites();
     }
 
     private Optional<ServerRepair> restoreWrites() {
@@ -160,13 +134,6 @@ final class UndoRules {
                         refusal -> Optional.empty());
     }
 
-    private Optional<ServerRepair> attachCandidate() {
-        InstanceKey source = currentPrimary();
-        return probedSinceLastAttempt(source)
-                .filter(server -> !server.isReadOnly() && isAvailable(facts.key()))
-                .map(server -> run(new Rejoin(facts.key(), source), "Attached " + facts.key() + " to " + source));
-    }
-
     private ServerRepair run(Operation operation, String result) {
         String message = result + " after a failed promotion in recovery " + undo.recoveryId();
         return new ServerRepair.RunOperation(
@@ -181,26 +148,11 @@ final class UndoRules {
                 Optional.of(new ServerRepair.FinishUndo(facts.key(), message)));
     }
 
-    /** A downtime that is older than the recovery does not show that an operator has stepped in. */
     private boolean isAvailable(InstanceKey server) {
         return probedSinceLastAttempt(server).isPresent()
+                && facts.clusters().topologyOf(server).isPresent()
                 && !ServerFacts.isInMaintenance(facts.state(), server, facts.now())
-                && facts.clusters()
-                        .topologyOf(server)
-                        .flatMap(cluster -> cluster.member(server))
-                        .map(Member::annotations)
-                        .filter(annotations -> Stream.concat(
-                                        annotations
-                                                .ownDowntimeAt(facts.now())
-                                                .filter(downtime -> !downtime.isLostInRecovery())
-                                                .map(Downtime::begins)
-                                                .stream(),
-                                        annotations
-                                                .clusterDowntimeAt(facts.now())
-                                                .map(ClusterDowntime::begins)
-                                                .stream())
-                                .noneMatch(undo.since()::isBefore))
-                        .isPresent();
+                && !facts.hasDowntimeSince(server, undo.since());
     }
 
     private Optional<Instance> probedSinceLastAttempt(InstanceKey server) {

@@ -5,8 +5,12 @@ import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.intent.ServerIntent;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
 
 /**
@@ -15,17 +19,18 @@ import java.util.function.Function;
  * @param plan the steps that are tried first; their results form a {@link Measurement}
  * @param blockingPlan as {@code plan}, but waits for each I/O thread to stop, which takes a minute if the thread is
  *     connecting to a hung host
- * @param undoPlan restarts the I/O threads if no server is promoted
+ * @param threads the threads that each replica should run if no server is promoted
  */
-public record Freeze(Plan plan, Plan blockingPlan, Plan undoPlan) implements Preparation {
+public record Freeze(Plan plan, Plan blockingPlan, SortedMap<InstanceKey, ServerIntent.Threads> threads)
+        implements Preparation {
 
-    public static final Freeze NONE = new Freeze(Plan.EMPTY, Plan.EMPTY, Plan.EMPTY);
+    public static final Freeze NONE = new Freeze(Plan.EMPTY, Plan.EMPTY, Collections.emptySortedMap());
 
     /** The replicas that were replicating, or trying to, before the freeze. */
     public List<InstanceKey> stoppedReplicas() {
-        return undoPlan.stages().stream()
-                .flatMap(stage -> stage.stepsPerServer().stream())
-                .map(ServerSteps::key)
+        return threads.entrySet().stream()
+                .filter(replica -> replica.getValue().io())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
@@ -45,7 +50,7 @@ public record Freeze(Plan plan, Plan blockingPlan, Plan undoPlan) implements Pre
                                         : serverSteps)
                                 .toList()))
                 .toList();
-        return new Freeze(new Plan(stages), blockingPlan, undoPlan);
+        return new Freeze(new Plan(stages), blockingPlan, threads);
     }
 
     private static ServerSteps withoutRelayLogWait(ServerSteps serverSteps) {
@@ -65,7 +70,7 @@ public record Freeze(Plan plan, Plan blockingPlan, Plan undoPlan) implements Pre
 
     /** A copy that waits for each I/O thread to stop. */
     public Freeze asBlocking() {
-        return new Freeze(blockingPlan, blockingPlan, undoPlan);
+        return new Freeze(blockingPlan, blockingPlan, threads);
     }
 
     @Override

@@ -1,69 +1,203 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.DerivedIntents;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.RequiredGtids;
+import io.quorate.model.intent.ServerIntent;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Stores a recovery's intent in the Raft log: which replicas the recovery is about to stop, and which server it is
- * about to promote. The next leader needs the intent to resume the recovery. To save time, an intent is proposed while
- * the servers are still being read, and its commit is awaited only just before the change.
+ * A recovery's part of its {@link ClusterIntent}, which it commits before it changes a server. To save time, the intent
+ * is proposed while the servers are still being read, and its commit is awaited only just before the change. Only the
+ * recovery's thread may use this class.
  */
 public final class IntentWriter {
 
     private final RecoveryContext context;
+    private final RecoveryRequest request;
+    private final RecoveryKind kind;
+
+    /** The cluster's intent when this recovery began. */
+    private final ClusterIntent earlier;
+
+    /** The entries that this recovery has taken over as they are. */
+    private final Set<InstanceKey> inherited = new TreeSet<>();
+
+    private final Set<InstanceKey> settled = new TreeSet<>();
+    private ClusterIntent intent;
+    private boolean isStored;
+    private Optional<RecordIntent> latestProposal = Optional.empty();
     private CompletionStage<Optional<String>> latestCommit = CompletableFuture.completedFuture(Optional.empty());
 
-    public IntentWriter(RecoveryContext context) {
+    IntentWriter(RecoveryContext context) {
         this.context = context;
+        this.request = context.request();
+        this.kind = request.kind().orElseThrow();
+        ReplicatedState state = context.services().log().state();
+        InstanceKey primary = request.topology()
+                .primary()
+                .filter(root -> !kind.replacesPrimary())
+                .map(Member::key)
+                .orElse(request.failure().key());
+        Optional<ClusterIntent> ofPredecessor =
+                request.predecessor().flatMap(recovery -> state.clusterIntents().of(recovery, state.recoveries()));
+        this.earlier = ofPredecessor
+                .or(() -> state.clusterIntents().ofPrimary(primary))
+                .orElseGet(() -> ClusterIntent.empty(primary, request.uid()));
+        this.intent = ClusterIntent.empty(earlier.primary(), request.uid())
+                .withRequired(earlier.required().filter(required -> kind.replacesPrimary()));
+        // The entries of a recovery that has ended may have been dropped since.
+        request.predecessor()
+                .filter(recovery -> ofPredecessor.isEmpty() || !recovery.isRunning())
+                .ifPresent(
+                        recovery -> inherit(DerivedIntents.of(recovery, primary, request.topology()), entry -> true));
+        ofPredecessor.ifPresent(
+                stored -> inherit(stored, entry -> entry.recoveryUid().equals(stored.recoveryUid())));
+        inherit(earlier, entry -> entry.isOfFailover() && entry.kind() == kind && entry.isRollback());
     }
 
-    /** Proposes the intent to stop these replicas. Returns the same stage as {@link #committed}. */
-    public CompletionStage<Optional<String>> proposeStop(List<InstanceKey> replicas) {
-        return propose(new RecoveryIntent(withInherited(replicas), Optional.empty()));
+    private void inherit(ClusterIntent source, Predicate<ServerIntent> filter) {
+        for (InstanceKey key : source.serversWhere(filter)) {
+            intent = intent.with(key, source.server(key).orElseThrow().ownedBy(request.uid(), kind));
+            inherited.add(key);
+        }
     }
 
-    /** Proposes the intent to promote the successor, which begins with resetting its replication. */
-    public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey successor) {
-        propose(new RecoveryIntent(withInherited(stoppedReplicas), Optional.of(successor)));
+    /** Holds only this recovery's entries. */
+    public ClusterIntent current() {
+        return intent;
     }
 
-    /** The next leader must also know the replicas that an interrupted recovery stopped, and may have moved. */
+    /** What earlier recoveries have recorded. */
+    public ClusterIntent earlier() {
+        return earlier;
+    }
+
+    /** False before log format 7, when only statuses and tags can pass work on to the reconciler. */
+    boolean isStored() {
+        return isStored;
+    }
+
+    /** Records the state of a server that this recovery has not changed yet. An inherited entry stays. */
+    public void add(Instance server, ServerIntent.Threads threads) {
+        if (!inherited.contains(server.key())) {
+            ServerIntent entry = ServerIntent.of(request.uid(), kind, server, threads);
+            intent = intent.with(
+                    server.key(),
+                    earlier.server(server.key()).map(entry::continuing).orElse(entry));
+        }
+    }
+
+    /** Does nothing if the server has no entry. */
+    public void update(InstanceKey key, UnaryOperator<ServerIntent> change) {
+        intent.server(key).ifPresent(entry -> intent = intent.with(key, change.apply(entry)));
+    }
+
+    public void require(GtidSet gtids) {
+        intent = intent.withRequired(Optional.of(RequiredGtids.of(gtids, request.uid())));
+    }
+
+    /** Follows the change that the publication of the successor makes to the stored intent. */
+    public void promote(InstanceKey successor) {
+        intent = intent.withPrimary(successor, request.uid());
+        settled.clear();
+    }
+
+    /** Marks entries as reached or given up. They are dropped by the commit of the recovery's result. */
+    public void settle(Collection<InstanceKey> servers) {
+        settled.addAll(servers);
+    }
+
+    /** The servers that may differ from their entries. */
+    public List<InstanceKey> unsettled() {
+        return intent.servers().keySet().stream()
+                .filter(key -> !settled.contains(key))
+                .filter(key -> inherited.contains(key)
+                        || earlier.server(key).isPresent()
+                        || context.mayHaveChanged(key)
+                        || !intent.server(key).orElseThrow().isRollback())
+                .toList();
+    }
+
+    /** The entries to drop when the recovery ends. */
+    public List<InstanceKey> entriesToDrop() {
+        return isStored ? List.copyOf(intent.without(unsettled()).servers().keySet()) : List.of();
+    }
+
+    /** Proposes the intent, with the running replicas that are about to be stopped. */
+    public void proposeStop(List<InstanceKey> replicas) {
+        propose(new RecoveryIntent(withInherited(replicas), Optional.empty()));
+    }
+
+    /** Proposes the intent, with the candidate whose promotion is about to begin. */
+    public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey candidate) {
+        update(candidate, entry -> entry.withRole(ServerIntent.Role.CANDIDATE));
+        intent.servers()
+                .keySet()
+                .forEach(key -> update(
+                        key, entry -> key.equals(candidate) ? entry : entry.withInterimSources(List.of(candidate))));
+        propose(new RecoveryIntent(withInherited(stoppedReplicas), Optional.of(candidate)));
+    }
+
     private List<InstanceKey> withInherited(List<InstanceKey> replicas) {
-        Stream<InstanceKey> inherited =
-                context.request().inheritedIntent().stream().flatMap(intent -> intent.stoppedReplicas().stream());
-        return Stream.concat(replicas.stream(), inherited).distinct().toList();
+        return Stream.concat(
+                        replicas.stream(),
+                        request.inheritedIntent().stream().flatMap(recorded -> recorded.stoppedReplicas().stream()))
+                .distinct()
+                .toList();
     }
 
-    /**
-     * Copies the intent of an interrupted recovery to the recovery that resumes it. Background retries need the intent,
-     * and so does the next leader if this recovery is interrupted too.
-     */
-    public void proposeInherited(RecoveryIntent inheritedIntent) {
-        propose(inheritedIntent);
+    /** Proposes the intent of the interrupted recovery as this recovery's own. */
+    public void proposeInherited() {
+        request.inheritedIntent().ifPresent(this::propose);
     }
 
-    /**
-     * Completes with an empty value when the latest intent is committed, or with the reason if the commit fails. Never
-     * completes exceptionally.
-     */
-    public CompletionStage<Optional<String>> committed() {
-        return latestCommit;
+    /** Proposes what has been added to the intent since its last proposal, if anything. */
+    public void proposeAdditions() {
+        latestProposal
+                .filter(last -> isStored && !last.cluster().equals(Optional.of(intent)))
+                .ifPresent(last -> propose(last.intent()));
     }
 
-    private CompletionStage<Optional<String>> propose(RecoveryIntent intent) {
-        latestCommit = context.services()
-                .log()
-                .propose(new RecordIntent(
-                        context.request().uid(), context.lease().epoch(), intent))
+    /** Waits for the latest proposal. Returns the reason if it is not committed. */
+    public Optional<String> awaitCommit() {
+        return context.tasks().await(latestCommit);
+    }
+
+    private void propose(RecoveryIntent summary) {
+        ReplicatedLog log = context.services().log();
+        isStored = log.supports(Formats.V7);
+        RecordIntent change = new RecordIntent(
+                request.uid(),
+                context.lease().epoch(),
+                summary,
+                Optional.of(intent).filter(unused -> isStored));
+        if (summary.successor().isEmpty() && latestProposal.equals(Optional.of(change))) {
+            return;
+        }
+        latestProposal = Optional.of(change);
+        latestCommit = log.propose(change)
                 .handle((outcome, error) -> error == null
                         ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                        : Optional.of("failed to store the next recovery phase: " + error.getMessage()));
-        return latestCommit;
+                        : Optional.of("failed to store the recovery's intent: " + error.getMessage()));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
 import io.quorate.consensus.statemachine.ClusterRegistry;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerAliasKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.MetadataChange.BeginDowntime;
@@ -19,11 +20,14 @@ import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.RequiredGtids;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,17 +51,21 @@ public final class PromotionChanges {
      * The changes for a failover, including a downtime for the failed primary. To be proposed as soon as the successor
      * is writable.
      */
-    public List<Change> forFailover(InstanceKey successor, RecoveryServices services) {
-        List<Change> changes = new ArrayList<>(forTakeover(successor, services));
+    public List<Change> forFailover(InstanceKey successor, Optional<GtidSet> held, RecoveryServices services) {
+        List<Change> changes = new ArrayList<>(forTakeover(successor, held, services));
         changes.addAll(
                 downtimes(List.of(request.failure().key()), services.tasks().instant()));
         return changes;
     }
 
-    /** The changes for a takeover, where the former primary becomes a replica and gets no downtime. */
-    public List<Change> forTakeover(InstanceKey successor, RecoveryServices services) {
+    /**
+     * The changes for a takeover, where the former primary becomes a replica and gets no downtime.
+     *
+     * @param held the successor's transactions, which become the required GTIDs; empty to keep those
+     */
+    public List<Change> forTakeover(InstanceKey successor, Optional<GtidSet> held, RecoveryServices services) {
         List<Change> changes = new ArrayList<>();
-        changes.add(publication(services, successor));
+        changes.add(publication(services, successor, held));
         ClusterRegistry clusters = services.log().state().clusters();
         String name = request.failure().clusterName();
         String recordedName = name.equals(request.topology().name()) ? clusters.recordedName(request.topology()) : name;
@@ -127,7 +135,7 @@ public final class PromotionChanges {
      * for the IP addresses are deleted here, and the leader writes them again once it has resolved the new primary's
      * addresses.
      */
-    private PublishSuccessor publication(RecoveryServices services, InstanceKey successor) {
+    private PublishSuccessor publication(RecoveryServices services, InstanceKey successor, Optional<GtidSet> held) {
         FailureSummary failure = request.failure();
         String alias = failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
         String prefix = services.keyValuePrefix().replaceAll("/+$", "") + "/";
@@ -142,6 +150,11 @@ public final class PromotionChanges {
             entries.put(baseKey + "/port", Integer.toString(successor.port()));
             addressKeys.addAll(List.of(baseKey + "/ipv4", baseKey + "/ipv6"));
         }
-        return new PublishSuccessor(request.uid(), entries, addressKeys);
+        return new PublishSuccessor(
+                request.uid(),
+                entries,
+                addressKeys,
+                held.filter(gtids -> services.log().supports(Formats.V7))
+                        .map(gtids -> RequiredGtids.of(gtids, request.uid())));
     }
 }

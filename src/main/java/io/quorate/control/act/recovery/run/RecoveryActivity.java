@@ -1,6 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.control.act.recovery.plan.retry.PromotionPoint;
+import io.quorate.control.act.recovery.plan.converge.PromotionPoint;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.util.Map;

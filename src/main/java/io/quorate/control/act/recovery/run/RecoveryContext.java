@@ -22,12 +22,16 @@ import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.TopologyProbe;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
+import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
@@ -39,12 +43,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The resources of one running recovery: its server connections, its timeline, its proposals to the Raft log, and the
@@ -74,6 +83,8 @@ public final class RecoveryContext implements AutoCloseable {
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
     private final AtomicInteger activeBackgroundRuns = new AtomicInteger();
     private final CompletableFuture<String> preemption = new CompletableFuture<>();
+    private final Set<InstanceKey> changedServers = ConcurrentHashMap.newKeySet();
+    private @Nullable IntentWriter intent;
     private volatile boolean isClosed;
 
     public RecoveryContext(
@@ -156,6 +167,22 @@ public final class RecoveryContext implements AutoCloseable {
         return work.isDone();
     }
 
+    /** For the recovery's own thread, once the recovery is registered. */
+    public IntentWriter intent() {
+        if (intent == null) {
+            intent = new IntentWriter(this);
+        }
+        return intent;
+    }
+
+    boolean mayHaveChanged(InstanceKey server) {
+        return changedServers.contains(server);
+    }
+
+    private void noteChanges(Plan plan) {
+        plan.steps().stream().filter(Step::changesServer).forEach(step -> changedServers.add(step.key()));
+    }
+
     public Instant startedAt() {
         return startedAt;
     }
@@ -215,6 +242,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** For a change that is no step of a plan. */
     public ServerWriter writerTo(InstanceKey server) {
+        changedServers.add(server);
         return writers.to(server);
     }
 
@@ -263,6 +291,27 @@ public final class RecoveryContext implements AutoCloseable {
      */
     public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
         return new TopologyProbe(connections(), tasks, timeout).refresh(knownTopology, keys);
+    }
+
+    /** As {@link #refresh}, but first adds those of the servers that have left the topology. */
+    public Topology refreshWith(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
+        List<Observation> observations = Stream.concat(
+                        knownTopology.members().stream().map(Member::observation),
+                        keys.stream()
+                                .filter(key -> knownTopology.member(key).isEmpty())
+                                .map(Observation::unprobed))
+                .toList();
+        Function<InstanceKey, Annotations> stored = services.log().state().annotationsIn(knownTopology.name());
+        return refresh(
+                Topology.of(
+                        knownTopology.name(),
+                        observations,
+                        key -> knownTopology
+                                .member(key)
+                                .map(Member::annotations)
+                                .orElseGet(() -> stored.apply(key))),
+                keys,
+                timeout);
     }
 
     /**
@@ -320,6 +369,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** Runs a plan that makes a server writable. */
     public PlanReport run(Plan plan, StepGuard replacementGuard, WriteGate gate) {
+        noteChanges(plan);
         return executor.run(plan, replacementGuard, step -> journal.record(step.describe()), Eraser.NONE, gate);
     }
 
@@ -333,6 +383,7 @@ public final class RecoveryContext implements AutoCloseable {
      * recovery has ended, no further step changes a server, and the last such plan to finish closes the connections.
      */
     public PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
+        noteChanges(plan);
         activeBackgroundRuns.incrementAndGet();
         StepGuard closedGuard =
                 () -> isClosed || hasResult() ? Optional.of("the recovery has ended") : Optional.empty();

@@ -11,7 +11,7 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
-import io.quorate.control.act.recovery.plan.retry.RepointSteps;
+import io.quorate.control.act.recovery.plan.converge.RepointSteps;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

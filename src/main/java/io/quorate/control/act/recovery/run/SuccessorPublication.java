@@ -40,7 +40,7 @@ final class SuccessorPublication {
         SortedSet<String> deletes = new TreeSet<>(publication.deletes());
         puts.keySet().removeIf(key -> KeyValues.findKeyError(key).isPresent());
         deletes.removeIf(key -> KeyValues.findKeyError(key).isPresent());
-        return log.propose(new PublishSuccessor(publication.uid(), puts, deletes))
+        return log.propose(new PublishSuccessor(publication.uid(), puts, deletes, publication.required()))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
                         reportFailure.accept(String.valueOf(failure.getMessage()));

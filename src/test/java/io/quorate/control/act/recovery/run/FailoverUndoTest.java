@@ -121,7 +121,7 @@ class FailoverUndoTest {
         server("db3").makeUnreachable();
 
         assertThat(result(resume(incident.automaticRequest().topology())).successor())
-                .isEmpty();
+                .contains(key("db2"));
 
         assertThat(server("db1").isWritable()).isFalse();
     }
@@ -186,7 +186,7 @@ class FailoverUndoTest {
         RecoveryRecord.Result result = result(resume());
 
         assertThat(result.successor()).isEmpty();
-        assertThat(result.participants()).contains(key("db2"));
+        assertThat(server("db2").source()).contains(key("db1"));
         assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
     }
 

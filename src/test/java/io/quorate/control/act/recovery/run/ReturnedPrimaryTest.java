@@ -269,11 +269,7 @@ class ReturnedPrimaryTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(candidate.isWritable()).isFalse();
-        assertThat(result.errors())
-                .last()
-                .asString()
-                .startsWith("db1:3306: make it super-read-only: failed")
-                .contains("db2:3306 stays read-only with replication reset");
+        assertThat(incident.log.state().clusterIntents().unfinishedServers()).containsExactly(Topologies.key("db2"));
     }
 
     private void assertNothingWasTouched() {

@@ -20,10 +20,10 @@ import io.quorate.control.act.reconcile.Reconciler;
 import io.quorate.control.act.reconcile.Reconcilers;
 import io.quorate.control.act.recovery.plan.LastResort;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.plan.retry.RetryPlanner;
+import io.quorate.control.act.recovery.plan.converge.ConvergenceFixture;
+import io.quorate.control.act.recovery.plan.converge.NextAction;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterFilter;
-import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -32,6 +32,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -198,16 +199,11 @@ class StuckReplicaTest {
                 + db2 gtid=0-1-905 waiting=%d
                 + db3 io-error gtid=%s
                 """.formatted(waitingCommits, executed));
-        RetryPlanner planner = new RetryPlanner(
-                recovery, incident.services().policies().of("db1:3306").recovery(), Optional.empty());
-
-        RetryPlanner.Decision decision = planner.decide(
-                currentTopology.member(key("db3")).flatMap(Member::instance).orElseThrow(),
-                Optional.empty(),
-                currentTopology.member(key("db2")).flatMap(Member::instance),
-                /* shouldStartReplication= */ true);
-
-        assertThat(decision).isInstanceOf(isRepointed ? RetryPlanner.Run.class : RetryPlanner.GiveUp.class);
+        ServerIntent entry = ServerIntent.derived(
+                        recovery.uid(), recovery.kind(), Optional.of(key("db1")), ServerIntent.Threads.BOTH)
+                .withWantedSource(Optional.of(key("db2")));
+        assertThat(new ConvergenceFixture(currentTopology).next("db3", entry))
+                .isInstanceOf(isRepointed ? NextAction.Run.class : NextAction.NeedsOperator.class);
     }
 
     @Test

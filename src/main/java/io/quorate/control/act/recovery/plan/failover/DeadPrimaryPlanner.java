@@ -23,6 +23,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Plans the replacement of a dead primary. There are two phases, because what a replica has received is certain only
@@ -118,21 +120,6 @@ public final class DeadPrimaryPlanner {
                         && refusal.remedy().isPresent()
                 ? Optional.of(refusal)
                 : Optional.empty();
-    }
-
-    /**
-     * A {@link Freeze} that only has an undo plan, which restarts the replicas that an interrupted recovery stopped.
-     * Replicas that would lose their relay logs stay stopped.
-     */
-    public Freeze freezeOfInterruptedRecovery(PrimaryFailure failure) {
-        CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        List<InstanceKey> restartable = candidateSet.candidates().stream()
-                .filter(candidate -> !candidate.losesRelayLogsIfRestarted())
-                .map(Candidate::key)
-                .filter(failure.stoppedByRecovery()::contains)
-                .toList();
-        Freeze fullFreeze = freezeSteps().freeze(candidateSet);
-        return new Freeze(Plan.EMPTY, Plan.EMPTY, fullFreeze.undoPlan().restrictTo(restartable::contains));
     }
 
     /**
@@ -325,6 +312,18 @@ public final class DeadPrimaryPlanner {
                 candidateSet.recoveryMethodName(),
                 roles,
                 acceptedRisk);
+    }
+
+    /** The failed primary's transactions that the candidate has or can copy; empty if they are unknown. */
+    public Optional<GtidSet> obtainableGtids(PrimaryFailure failure, Measurement measurement, InstanceKey candidate) {
+        CandidateSet replicas = CandidateSet.of(failure, measurement.positions());
+        return replicas.candidates().stream()
+                .filter(replica -> replica.key().equals(candidate))
+                .flatMap(successor ->
+                        Stream.concat(Stream.of(successor), CatchUp.of(successor, replicas, policy).donors().stream()))
+                .filter(Candidate::isProgressFreeOfErrantGtids)
+                .flatMap(replica -> replica.copyableGtids().stream())
+                .reduce(GtidSet::union);
     }
 
     /**

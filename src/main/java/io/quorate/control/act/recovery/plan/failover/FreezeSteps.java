@@ -6,13 +6,17 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Builds the steps that stop the replicas' I/O threads and read their positions. */
 final class FreezeSteps {
@@ -41,31 +45,19 @@ final class FreezeSteps {
     Freeze freeze(CandidateSet candidateSet) {
         List<ServerSteps> nonBlockingSteps = new ArrayList<>();
         List<ServerSteps> blockingSteps = new ArrayList<>();
-        List<ServerSteps> undoSteps = new ArrayList<>();
+        SortedMap<InstanceKey, ServerIntent.Threads> threads = new TreeMap<>();
         for (Candidate candidate : candidateSet.candidates()) {
             nonBlockingSteps.add(freezeSteps(candidate, /* isNonBlocking= */ true));
             blockingSteps.add(freezeSteps(candidate, /* isNonBlocking= */ false));
-            if (!candidate.wasStoppedByOperator()) {
-                undoSteps.add(ServerSteps.of(
-                        candidate.key(),
-                        ServerSteps.FailurePolicy.REPORT_ONLY,
-                        new Step.StartReplication(
-                                candidate.key(), candidate.channel().name(), threadsToRestart(candidate))));
-            }
+            threads.put(
+                    candidate.key(),
+                    new ServerIntent.Threads(
+                            !candidate.wasStoppedByOperator(),
+                            candidate.channel().sqlThread().isRunning()));
         }
         String purpose = "Stop the replicas' I/O threads and read their positions";
         return new Freeze(
-                Plan.of(new Stage(purpose, nonBlockingSteps)),
-                Plan.of(new Stage(purpose, blockingSteps)),
-                Plan.of(new Stage("Restart the replicas' I/O threads", undoSteps)));
-    }
-
-    /**
-     * The threads to start when the freeze is undone. Includes the SQL thread if that was running, because a failed
-     * promotion may have stopped both threads.
-     */
-    private static Step.Threads threadsToRestart(Candidate candidate) {
-        return candidate.channel().sqlThread().isRunning() ? Step.Threads.BOTH : Step.Threads.IO;
+                Plan.of(new Stage(purpose, nonBlockingSteps)), Plan.of(new Stage(purpose, blockingSteps)), threads);
     }
 
     /**

@@ -13,12 +13,14 @@ import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
+import io.quorate.model.intent.ClusterIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Decides whether a recovery may start. An operator's command is stopped only by a running recovery, a disabled
@@ -61,7 +63,16 @@ public final class RecoveryGate {
     public record GateState(
             boolean areRecoveriesDisabled,
             List<RecoveryRecord> recoveries,
-            Map<InstanceKey, ServerStatus> serverStatuses) {
+            Map<InstanceKey, ServerStatus> serverStatuses,
+            Function<InstanceKey, Optional<ClusterIntent>> intentOf) {
+
+        /** Without the intents, which matter only to the recovery of a read-only primary. */
+        public GateState(
+                boolean areRecoveriesDisabled,
+                List<RecoveryRecord> recoveries,
+                Map<InstanceKey, ServerStatus> serverStatuses) {
+            this(areRecoveriesDisabled, recoveries, serverStatuses, key -> Optional.empty());
+        }
 
         public GateState {
             recoveries = List.copyOf(recoveries);
@@ -77,7 +88,8 @@ public final class RecoveryGate {
                     recoveries.stream()
                             .filter(r -> !r.isRunning() || !priority.preempts(ClaimPriority.of(r.kind())))
                             .toList(),
-                    serverStatuses);
+                    serverStatuses,
+                    intentOf);
         }
     }
 
@@ -281,6 +293,7 @@ public final class RecoveryGate {
                         "",
                         "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
                 .or(this::checkNoUnfinishedTakeover)
+                .or(this::checkIntendedPrimary)
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
     }
 
@@ -311,6 +324,32 @@ public final class RecoveryGate {
                                         + ShellWord.of(failure.key())))
                         .stream())
                 .findFirst();
+    }
+
+    /** A read-only server without a source may be a reset candidate, or a new primary that has lost transactions. */
+    private Optional<Check> checkIntendedPrimary() {
+        InstanceKey key = failure.key();
+        ClusterIntent intent = kindRule.kind() == RecoveryKind.WRITABILITY
+                ? gateState.intentOf().apply(key).orElse(null)
+                : null;
+        if (intent == null) {
+            return Optional.empty();
+        }
+        String command = "quorate-client set-writeable " + ShellWord.of(key);
+        if (intent.wantsAsReplica(key)) {
+            return Optional.of(Check.fail(
+                    Gate.REPLACED,
+                    key + " was not promoted; the primary is " + intent.primary(),
+                    "",
+                    "wait until Quorate has attached it, or promote it yourself: " + command));
+        }
+        return intent.required()
+                .flatMap(required -> failedMember().flatMap(Member::instance).flatMap(required::missingOn))
+                .map(missing -> Check.fail(
+                        Gate.REPLACED,
+                        key + " has lost transactions that the cluster had: " + missing.toLine(),
+                        "",
+                        "replace it with force-master-failover, or accept the loss: " + command));
     }
 
     private boolean isWritable(InstanceKey server) {

@@ -25,7 +25,7 @@ public final class TakeoverEvidence {
     }
 
     /** Whether the takeover was begun by an older release, which records neither sentence. */
-    static boolean isFromOlderRelease(FailureSummary takeover) {
+    public static boolean isFromOlderRelease(FailureSummary takeover) {
         return !takeover.evidence().contains(WRITABLE) && !wasPrimaryReadOnly(takeover);
     }
 }

@@ -231,7 +231,7 @@ public final class TakeoverSteps {
      * Disables the source side of semi-sync on the old primary. Also enables the replica side if the old primary has a
      * semi-sync priority or the target was a semi-sync replica.
      */
-    static List<Step> semiSyncDemotionSteps(Instance primary, Instance target) {
+    public static List<Step> semiSyncDemotionSteps(Instance primary, Instance target) {
         List<Step> steps = new ArrayList<>();
         if (primary.semiSync().sourceEnabled()) {
             steps.add(new Step.SetSemiSync(primary.key(), Side.SOURCE, false));
@@ -243,7 +243,7 @@ public final class TakeoverSteps {
     }
 
     /** As {@link #semiSyncDemotionSteps}, if the durability policy chooses the acknowledging replicas. */
-    static List<Step> managedDemotionSteps(Instance primary, boolean acknowledges) {
+    public static List<Step> managedDemotionSteps(Instance primary, boolean acknowledges) {
         return List.of(
                 new Step.SetSemiSync(primary.key(), Side.SOURCE, false),
                 new Step.SetSemiSync(primary.key(), Side.REPLICA, acknowledges));

@@ -241,7 +241,12 @@ final class RecoveryLifecycle {
             context.propose(List.of(new MarkHooksPending(request.uid())));
         }
         try {
-            tasks.await(services.log().propose(new ResolveRecovery(request.uid(), result, tasks.instant())));
+            tasks.await(services.log()
+                    .propose(new ResolveRecovery(
+                            request.uid(),
+                            result,
+                            tasks.instant(),
+                            context.intent().entriesToDrop())));
         } catch (RuntimeException e) {
             context.record("the result could not be recorded: " + e.getMessage());
         }

@@ -139,7 +139,8 @@ final class Registration {
                 history.recoveries().stream()
                         .filter(other -> !predecessor.equals(Optional.of(other.uid())))
                         .toList(),
-                predecessor.isPresent() ? Map.of() : history.serverStatuses().byKey());
+                predecessor.isPresent() ? Map.of() : history.serverStatuses().byKey(),
+                services.log().state()::intentOf);
         return RecoveryGate.checks(
                 failure,
                 Adjustment.startRule(kind, failure, request.topology(), context.policy(), now),

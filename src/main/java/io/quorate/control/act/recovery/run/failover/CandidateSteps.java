@@ -44,7 +44,7 @@ final class CandidateSteps {
      */
     boolean evaluateReport(ChosenCandidate candidate, PlanReport report) throws FailoverAborted {
         state.progress.addParticipants(report);
-        state.catchUpUndo.record(report);
+
         candidate.stepsReport = candidate.stepsReport.then(report);
         if (report.ranToCompletion()) {
             return true;

@@ -76,7 +76,7 @@ final class ConnectionRecheck {
         }
         // A reconnect stops the I/O thread, so commit the intent first. If this node then dies, the next leader
         // restarts the thread.
-        Optional<String> commitError = context.tasks().await(intent.committed());
+        Optional<String> commitError = intent.awaitCommit();
         return commitError.isPresent() ? Optional.empty() : forceReconnects(replicas);
     }
 
@@ -121,7 +121,7 @@ final class ConnectionRecheck {
             }
         }
         throw new FailoverAborted(
-                FailoverAborted.Undo.NOTHING,
+                FailoverAborted.Undo.REPLICAS_ONLY,
                 "no replica could confirm that " + context.request().failure().key()
                         + " is down now; no replica is promoted");
     }

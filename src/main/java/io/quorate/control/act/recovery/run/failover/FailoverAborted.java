@@ -10,21 +10,14 @@ final class FailoverAborted extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    /** The replicas always return to the intent. */
     enum Undo {
-        /** Every server stays as it is. */
-        NOTHING,
-        /** The replicas return to the old primary, and their I/O threads are restarted. */
-        RESTART_REPLICAS,
-        /** Writes are re-enabled on a running primary that the failover set read-only; see {@link LivePrimary}. */
-        RESTORE_WRITES,
-        RESTART_REPLICAS_AND_RESTORE_WRITES;
-
-        boolean restartsReplicas() {
-            return this == RESTART_REPLICAS || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
-        }
+        REPLICAS_ONLY,
+        /** Writes are also re-enabled on a running primary that the failover set read-only; see {@link LivePrimary}. */
+        RESTORE_WRITES;
 
         boolean restoresWrites() {
-            return this == RESTORE_WRITES || this == RESTART_REPLICAS_AND_RESTORE_WRITES;
+            return this == RESTORE_WRITES;
         }
     }
 
@@ -52,7 +45,7 @@ final class FailoverAborted extends Exception {
      * nothing is undone.
      */
     static FailoverAborted interrupted(String reason) {
-        return new FailoverAborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
+        return new FailoverAborted(Undo.REPLICAS_ONLY, List.of("interrupted: " + reason), Optional.of(reason));
     }
 
     static void throwIfInterrupted(Optional<String> reason) throws FailoverAborted {

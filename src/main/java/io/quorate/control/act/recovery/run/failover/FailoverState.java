@@ -28,13 +28,14 @@ final class FailoverState {
     private final RecoveryContext context;
 
     final Progress progress = new Progress();
-    final CatchUpUndo catchUpUndo;
+
     final AcknowledgerStore acknowledgers;
+    final RequiredTransactions required;
 
     /** The planner's input: the diagnosed topology, and what the failover has learned since. */
     PrimaryFailure failure;
 
-    /** The steps that stop the replicas' I/O threads, and those that restart them. */
+    /** The steps that stop the replicas' I/O threads. */
     Freeze freeze = Freeze.NONE;
 
     /** What each replica has received, and which replicas are unreachable or ruled out. */
@@ -66,9 +67,10 @@ final class FailoverState {
 
     FailoverState(RecoveryContext context) {
         this.context = context;
-        this.catchUpUndo = new CatchUpUndo(context.request().topology());
+
         this.acknowledgers = new AcknowledgerStore(context);
         this.failure = diagnosedFailure(context, acknowledgers);
+        this.required = new RequiredTransactions(context.intent(), failure);
     }
 
     private static PrimaryFailure diagnosedFailure(RecoveryContext context, AcknowledgerStore acknowledgers) {
@@ -87,11 +89,21 @@ final class FailoverState {
                 : failure;
     }
 
-    /** The replicas that Quorate itself stopped, in an interrupted recovery or an unfinished forced reconnect. */
+    /** The replicas that Quorate itself stopped, in an earlier recovery or an unfinished forced reconnect. */
     private static List<InstanceKey> stoppedByQuorate(RecoveryContext context) {
         RecoveryRequest request = context.request();
         List<InstanceKey> stoppedReplicas = new ArrayList<>(
                 request.inheritedIntent().map(RecoveryIntent::stoppedReplicas).orElse(List.of()));
+        context.intent().earlier().servers().forEach((key, entry) -> {
+            // Any other move than that of a failover's candidate may have discarded relay logs.
+            boolean isUnmoved = request.topology()
+                    .sourceOf(key)
+                    .map(Member::key)
+                    .equals(Optional.of(request.failure().key()));
+            if (entry.threads().io() && (isUnmoved || (entry.isOfFailover() && entry.isRollback()))) {
+                stoppedReplicas.add(key);
+            }
+        });
         var tags = context.services().log().state().metadata().tags();
         for (Member replica : request.topology().replicasOf(request.failure().key())) {
             Map<String, String> replicaTags = tags.get(replica.key());

@@ -5,20 +5,20 @@ import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.WriteRequirements;
-import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,31 +56,16 @@ final class FailoverUndo {
      */
     Procedure.ProcedureResult run(FailoverAborted aborted) {
         aborted.reasons().forEach(state::recordError);
-        state.lostCandidates.forEach(this::reportReplicasOfLostCandidate);
+
         Optional<String> interruption = aborted.interruption();
-        if (aborted.undo().restartsReplicas()) {
-            List<InstanceKey> keptStopped = aborted.undo().restoresWrites() ? replicasThatWouldPurge() : List.of();
-            keptStopped.forEach(replica -> state.recordError(replica + " stays stopped: its SQL thread has stopped too,"
-                    + " so starting replication would discard relay logs that may hold the only copy of a commit"));
-            // Only the exits for a primary that has come back leave out the restoration of writes.
-            boolean isPrimaryBack = !aborted.undo().restoresWrites();
-            PlanReport report = context.run(state.catchUpUndo
-                    .plan()
-                    .then(isPrimaryBack ? state.catchUpUndo.planForInherited() : Plan.EMPTY)
-                    .then(state.freeze.undoPlan().restrictTo(key -> !keptStopped.contains(key))));
-            interruption = report.guardRejection();
-            // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
-            // restarted here, but that recovery's other changes are not undone.
-            boolean isFullyUndone = report.failures().isEmpty()
-                    && state.catchUpUndo.coversAllChanges()
-                    && !state.hasAbandonedPromotion
-                    && !hasDiscardedRelayLogs()
-                    && !request.primaryMayBeRunning()
-                    && phaseTimer.current() != FailoverPhase.INSPECT;
-            if (isFullyUndone) {
-                // Report no changed servers, so that this recovery blocks the next recovery only briefly.
-                state.progress.clearParticipants();
-            }
+        InstanceKey primary = context.intent().current().primary();
+        if (!primary.equals(state.failure.failed())) {
+            // An interrupted attempt has published this server, and the old primary is fenced.
+            state.unreachableSuccessor = state.unreachableSuccessor.or(() -> Optional.of(primary));
+            state.resetCandidates.remove(primary);
+        }
+        if (interruption.isEmpty() && state.unreachableSuccessor.isEmpty()) {
+            interruption = restoreReplicas();
         }
         boolean restoresWrites =
                 aborted.undo().restoresWrites() || (state.hasPrimaryReturnedLate && !isLeftToOperator());
@@ -96,13 +81,37 @@ final class FailoverUndo {
             tagResetCandidates();
         }
         return new Procedure.ProcedureResult(
-                state.unreachableSuccessor.map(this::recordSuccessor).orElseGet(state.progress::failureResult),
+                state.unreachableSuccessor
+                        .filter(successor -> aborted.interruption().isEmpty())
+                        .map(this::recordSuccessor)
+                        .orElseGet(state.progress::failureResult),
                 interruption);
+    }
+
+    /** Returns why the steps were interrupted, if they were. */
+    private Optional<String> restoreReplicas() {
+        List<GtidSet> discarded = discardedRelayLogs();
+        discarded.forEach(state.required::add);
+        context.intent().proposeAdditions();
+        RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), key -> false)
+                .run(context.intent().unsettled());
+        result.errors().forEach(state::recordError);
+        state.resetCandidates.retainAll(result.waiting().keySet());
+        if (result.isComplete()
+                && discarded.isEmpty()
+                && !request.primaryMayBeRunning()
+                && (!state.hasAbandonedPromotion
+                        || context.intent().current().required().isPresent())) {
+            // Report no changed servers, so that this recovery blocks the next recovery only briefly.
+            state.progress.clearParticipants();
+        }
+        return result.report().guardRejection();
     }
 
     /** Without this record, the successor's last probe would make it a replica, which no failover replaces. */
     private RecoveryRecord.Result recordSuccessor(InstanceKey successor) {
-        context.propose(new PromotionChanges(request, context.policy()).forFailover(successor, context.services()));
+        context.propose(new PromotionChanges(request, context.policy())
+                .forFailover(successor, Optional.empty(), context.services()));
         return state.progress.failureResult(
                 successor, HookContexts.aliasOf(request.topology().member(successor)));
     }
@@ -195,40 +204,21 @@ final class FailoverUndo {
                 primary + " was not made writable again: " + reason + ". " + ReadOnlyUndo.describeWait(primary));
     }
 
-    /** The next failover would find no trace of the discarded commits, so it must wait for the whole block period. */
-    private boolean hasDiscardedRelayLogs() {
+    /** The transactions that MariaDB has dropped from relay logs during the freeze. The next failover would find no trace of them. */
+    private List<GtidSet> discardedRelayLogs() {
         return state.measurement.positions().values().stream()
-                .anyMatch(after -> Stream.ofNullable(
+                .flatMap(after -> Stream.ofNullable(
                                 state.failure.reprobedPositions().get(after.key()))
                         .flatMap(before -> before.channels().stream())
                         .filter(ReplicationChannel::wouldPurgeRelayLogs)
-                        .anyMatch(before -> before.retrievedGtids()
+                        .flatMap(before -> before
+                                .retrievedGtids()
                                 .filter(received -> Stream.concat(
                                                 after.executed().stream(),
                                                 after.channel(before).retrievedGtids().stream())
                                         .noneMatch(held -> held.contains(received)))
-                                .isPresent()));
-    }
-
-    /** A primary that is running could send the transactions again. */
-    private List<InstanceKey> replicasThatWouldPurge() {
-        return state.measurement.positions().values().stream()
-                .filter(position -> !request.primaryMayBeRunning()
-                        && state.freeze.stoppedReplicas().contains(position.key()))
-                .filter(position -> position.channels().stream()
-                        .anyMatch(channel -> channel.wouldPurgeRelayLogs() && !channel.isSqlThreadUpToDate()))
-                .map(ReplicaPosition::key)
-                .sorted()
+                                .stream()))
                 .toList();
-    }
-
-    private void reportReplicasOfLostCandidate(InstanceKey candidate) {
-        state.failure.topology().replicasOf(candidate).stream()
-                .map(Member::key)
-                .filter(replica -> !replica.equals(state.failure.failed())
-                        && !state.measurement.positions().containsKey(replica))
-                .forEach(replica -> state.recordError(replica + " stays below the lost candidate " + candidate
-                        + "; rejoin that server, or relocate the replica"));
     }
 
     /**
@@ -243,18 +233,11 @@ final class FailoverUndo {
         }
         LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
         return switch (phaseTimer.current()) {
-            case INSPECT ->
-                new FailoverAborted(
-                        request.inheritedIntent().isEmpty()
-                                ? Undo.RESTORE_WRITES
-                                : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
-                        reason);
-            case FREEZE, SELECT, CATCH_UP, FENCE ->
-                new FailoverAborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, reason);
+            case INSPECT, FREEZE, SELECT, CATCH_UP, FENCE -> new FailoverAborted(Undo.RESTORE_WRITES, reason);
             case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
                 request.inheritedIntent().isEmpty()
                         ? FailoverAborted.interrupted(reason)
-                        : new FailoverAborted(Undo.NOTHING, reason);
+                        : new FailoverAborted(Undo.REPLICAS_ONLY, reason);
         };
     }
 }

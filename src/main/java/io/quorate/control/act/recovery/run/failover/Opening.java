@@ -119,13 +119,11 @@ final class Opening {
                         : planner.fence(state.failure, server));
         FailoverAborted.throwIfInterrupted(report.guardRejection());
         if (!report.failures().isEmpty() && isOldPrimary && !candidate.mayBeWritable) {
-            state.recordError("replication stays stopped on "
-                    + state.measurement.positions().keySet());
+
             throw new FailoverAborted(
-                    Undo.NOTHING,
+                    Undo.REPLICAS_ONLY,
                     report.failures().get(0).describeState() + "; " + candidate.key()
-                            + " stays read-only with replication reset, because the old primary may still accept"
-                            + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
+                            + " is not promoted, because the old primary may still accept writes");
         }
     }
 

@@ -28,6 +28,7 @@ import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,7 +74,7 @@ public final class PrimaryFailover implements Procedure {
         this.request = context.request();
         this.tasks = context.tasks();
         this.planner = new DeadPrimaryPlanner(context.policy());
-        this.intentWriter = new IntentWriter(context);
+        this.intentWriter = context.intent();
         this.state = new FailoverState(context);
         this.oldPrimary = new FailedPrimary(context, state.failure);
         this.livePrimary = new LivePrimary(context, planner, state.progress);
@@ -125,7 +126,7 @@ public final class PrimaryFailover implements Procedure {
             }
             resumption.abandonPromotion(alreadyPromoted.get().key());
         }
-        resumption.settleCatchUp();
+        resumption.returnCandidates();
         inspect();
         awaitIntent();
         stopWritesOnLivePrimary();
@@ -149,6 +150,7 @@ public final class PrimaryFailover implements Procedure {
                 state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
         if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
+            addToIntent(expectedFreeze);
             intentWriter.proposeStop(expectedFreeze.stoppedReplicas());
         }
 
@@ -167,26 +169,36 @@ public final class PrimaryFailover implements Procedure {
         }
 
         Preparation preparation = planner.prepare(state.failure, measurement.failures());
-        state.freeze = preparation instanceof Freeze plannedFreeze
-                ? plannedFreeze
-                : planner.freezeOfInterruptedRecovery(state.failure);
+        if (preparation instanceof Freeze plannedFreeze) {
+            state.freeze = plannedFreeze;
+        }
         if (evidence.isPresent()) {
             throw primaryBackBeforeFreeze(evidence.get());
         }
         if (preparation instanceof Refusal refusal) {
             throw new FailoverAborted(
-                    request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
-                    refusal);
+                    request.inheritedIntent().isEmpty() ? Undo.REPLICAS_ONLY : Undo.RESTORE_WRITES, refusal);
         }
+        addToIntent(state.freeze);
+        intentWriter.proposeStop(state.freeze.stoppedReplicas());
         // Only the failures are kept: a position is not final until the freeze.
         Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());
         failures.putAll(measurement.failures());
         state.measurement = new Measurement(Map.of(), failures, Map.of(), Set.of());
     }
 
+    private void addToIntent(Freeze freeze) {
+        freeze.threads()
+                .forEach((key, threads) -> state.failure
+                        .topology()
+                        .member(key)
+                        .flatMap(Member::instance)
+                        .ifPresent(replica -> intentWriter.add(replica, threads)));
+    }
+
     /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
     private void awaitIntent() throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));
+        FailoverAborted.throwIfInterrupted(intentWriter.awaitCommit());
     }
 
     /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
@@ -240,7 +252,7 @@ public final class PrimaryFailover implements Procedure {
             PlanResult decision = planner.decide(state.failure, state.measurement);
             if (decision instanceof Refusal refusal) {
                 if (!canAwaitIoThreads()) {
-                    throw new FailoverAborted(Undo.RESTART_REPLICAS_AND_RESTORE_WRITES, refusal);
+                    throw new FailoverAborted(Undo.RESTORE_WRITES, refusal);
                 }
                 awaitIoThreadsInNextFreeze("no other replica may be promoted");
             } else if (decision instanceof RecoveryPlan plan && !waitForBetterCandidate(plan)) {
@@ -296,15 +308,21 @@ public final class PrimaryFailover implements Procedure {
     private boolean catchUp(ChosenCandidate candidate) throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.CATCH_UP);
         unavailableTransactions.remember(state.measurement);
-        // Propose the intent now; its commit is awaited just before the promotion.
+        // Propose the intent now; its commit is awaited just before the candidate's source changes.
+        StalledCatchUp stallEvaluator = new StalledCatchUp(planner, state.failure, candidate.plan);
+        intentWriter.update(candidate.key(), entry -> entry.withInterimSources(stallEvaluator.donors()));
+        planner.obtainableGtids(state.failure, state.measurement, candidate.key())
+                .ifPresent(state.required::add);
         intentWriter.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
         state.acknowledgers.propose(candidate.plan.semiSyncRoles());
         context.services().activity().proxiesOf(state.failure.failed()).expect(candidate.key());
         context.recordAll(describeChoice(candidate.plan));
+        if (!stallEvaluator.donors().isEmpty()) {
+            awaitIntent();
+        }
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
-        CatchUpWatch watch = CatchUpWatch.start(
-                context, new StalledCatchUp(planner, state.failure, candidate.plan), state.measurement);
+        CatchUpWatch watch = CatchUpWatch.start(context, stallEvaluator, state.measurement);
         PlanReport report;
         try (poll;
                 watch) {
@@ -314,13 +332,13 @@ public final class PrimaryFailover implements Procedure {
         Optional<String> evidence = poll.evidence();
         if (!report.ranToCompletion() && report.guardRejection().isEmpty() && evidence.isPresent()) {
             state.progress.addParticipants(report);
-            state.catchUpUndo.recordAbandoned(report);
+
             throw primaryBackAfterFreeze(evidence.get());
         }
         Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
         if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
             state.progress.addParticipants(report);
-            state.catchUpUndo.record(report);
+
             state.replaceMeasurement(measurementAfterStall.get());
             return false;
         }
@@ -363,7 +381,7 @@ public final class PrimaryFailover implements Procedure {
         Optional<String> veto = oldPrimary.runFencingHooks(candidate.key());
         if (veto.isPresent()) {
             throw new FailoverAborted(
-                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    Undo.RESTORE_WRITES,
                     state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
                             + "; restarting the replicas' I/O threads; no replica is promoted");
         }
@@ -394,18 +412,20 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         candidate.executedGtids = status.executed();
-        candidate.lossDescription = unavailableTransactions.describe(state.failure, state.measurement, position);
+        candidate.lossDescription = unavailableTransactions
+                .describe(state.failure, state.measurement, position)
+                .or(() -> state.required.describeMissing(position));
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
                 && planner.needsOperatorForKnownLoss(state.failure)) {
             throw new FailoverAborted(
-                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    Undo.RESTORE_WRITES,
                     candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
         }
         if (candidate.lossDescription.isPresent()
                 && context.policy().constraints().refusesKnownLoss()) {
             throw new FailoverAborted(
-                    Undo.RESTART_REPLICAS_AND_RESTORE_WRITES,
+                    Undo.RESTORE_WRITES,
                     candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
@@ -438,10 +458,10 @@ public final class PrimaryFailover implements Procedure {
         candidate.lossDescription.ifPresent(context::record);
         CompletionStage<List<String>> unmeasuredServerCheck =
                 new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
+        state.resetCandidates.remove(candidate.key());
         ProcedureResult repointResult = new Repointing(
                         context, planner, state.progress, state.failure, candidate.plan, state.measurement)
-                .run();
-        state.resetCandidates.remove(candidate.key());
+                .run(candidate.executedGtids.filter(gtids -> candidate.restartLoss.isEmpty()));
         undo.tagResetCandidates();
         LossReport losses = new LossReport(context, state.failure, candidate);
         losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
@@ -480,7 +500,7 @@ public final class PrimaryFailover implements Procedure {
     /** Aborts the failover, because continuing would lose what the primary has committed since its return. */
     private static FailoverAborted primaryBackAfterFreeze(String evidence) {
         return new FailoverAborted(
-                Undo.RESTART_REPLICAS,
+                Undo.REPLICAS_ONLY,
                 "the primary came back while the replicas' I/O threads were stopped: " + evidence
                         + "; restarting the I/O threads; no replica is promoted");
     }
@@ -492,10 +512,10 @@ public final class PrimaryFailover implements Procedure {
     private FailoverAborted primaryBackBeforeFreeze(String evidence) {
         return request.inheritedIntent().isEmpty()
                 ? new FailoverAborted(
-                        Undo.NOTHING,
+                        Undo.REPLICAS_ONLY,
                         "the primary came back before anything was done: " + evidence + "; nothing was changed")
                 : new FailoverAborted(
-                        Undo.RESTART_REPLICAS,
+                        Undo.REPLICAS_ONLY,
                         "the primary came back: " + evidence
                                 + "; restarting the replicas' I/O threads; no replica is promoted");
     }

@@ -12,10 +12,10 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
+import io.quorate.control.act.recovery.plan.converge.PromotionPoint;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
-import io.quorate.control.act.recovery.plan.retry.PromotionPoint;
 import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.Procedure.ProcedureResult;
 import io.quorate.control.act.recovery.run.Progress;
@@ -31,6 +31,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,14 +88,16 @@ final class Repointing {
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
     }
 
-    ProcedureResult run() {
+    /** @param held the successor's transactions; empty if the required GTIDs are to stay */
+    ProcedureResult run(Optional<GtidSet> held) {
         context.record(successor + " is promoted");
         switchProxies();
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
-        context.propose(changes.forFailover(successor, context.services()));
+        context.propose(changes.forFailover(successor, held, context.services()));
+        context.intent().promote(successor);
         CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
                 ? context.readBinlogEndOnOpenConnection(successor)
                 : context.readBinlogEnd(successor);
@@ -113,6 +116,7 @@ final class Repointing {
         CompletionStage<List<String>> commitProblems = startCommitCheck(moveOutcome);
         classifyUnmovedReplicas(moveOutcome);
         context.request().inheritedIntent().ifPresent(this::markEarlierCandidatesLost);
+        settle();
         recordOutcome();
         rememberPromotionPoint();
         context.propose(changes.downtimes(progress.lostReplicas().keySet(), tasks.instant()));
@@ -277,6 +281,19 @@ final class Repointing {
                 server.replicas().forEach(replica -> reportReplicaOfLostServer(replica, key));
             }
         });
+    }
+
+    /** The servers that this failover has not read, or could not finish with, keep their entries in the intent. */
+    private void settle() {
+        context.intent()
+                .settle(Stream.concat(
+                                Stream.of(successor),
+                                Stream.concat(
+                                        plan.repointing().servers().stream(),
+                                        plan.lostReplicas().keySet().stream()
+                                                .filter(measurement.positions()::containsKey)))
+                        .filter(key -> !pendingRetries.containsKey(key))
+                        .toList());
     }
 
     private void recordOutcome() {

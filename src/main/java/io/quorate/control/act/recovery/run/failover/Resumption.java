@@ -4,14 +4,8 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
-import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.Measurement;
-import io.quorate.control.act.recovery.plan.Refusal;
 import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.CompletionPlanner;
@@ -20,6 +14,7 @@ import io.quorate.control.act.recovery.run.Blockages;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
@@ -27,10 +22,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +43,6 @@ final class Resumption {
 
     /** Short, because the cluster has no writable server meanwhile. */
     private static final Duration REPLICA_PROBE_TIMEOUT = Duration.ofSeconds(2);
-
-    /** As long as the catch-up itself may take by default. */
-    private static final Duration RELAY_LOG_TIMEOUT = Duration.ofMinutes(10);
-
-    private static final Duration SHORT_RELAY_LOG_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
@@ -96,9 +87,15 @@ final class Resumption {
         }
         List<Instance> otherServers =
                 context.isReadOnlyAfterRestart(server.get()) ? probeOthers(chosenSuccessor.get()) : List.of();
+        Optional<String> missing = intent.earlier()
+                .required()
+                .flatMap(required -> required.missingOn(server.get()))
+                .map(gtids -> chosenSuccessor.get() + " lacks transactions that the interrupted recovery had found: "
+                        + gtids.toLine());
         Optional<String> restartLoss = otherServers.stream()
                 .flatMap(other -> describeRestartLoss(server.get(), other).stream())
-                .findFirst();
+                .findFirst()
+                .or(() -> missing.filter(loss -> context.isReadOnlyAfterRestart(server.get())));
         if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(server.get()))
                 && !hasReplicas(chosenSuccessor.get(), otherServers)) {
             state.hasAbandonedPromotion = true;
@@ -110,7 +107,7 @@ final class Resumption {
 
         context.record("replication is already reset on " + chosenSuccessor.get() + "; resuming the remaining steps");
         boolean wasFenced = isBeingFenced(chosenSuccessor.get());
-        intent.proposeInherited(inheritedIntent.get());
+        intent.proposeInherited();
         Instance successor = wasFenced ? probeAfterFence(server.get()) : server.get();
         CompletionStage<List<Instance>> replicas = tasks.fork(() -> probeStoppedReplicas(inheritedIntent.get()));
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
@@ -125,111 +122,62 @@ final class Resumption {
                         state.acknowledgers.read(chosenSuccessor.get())));
         promotedCandidate.executedGtids = successor.gtid().executed();
         promotedCandidate.restartLoss = restartLoss;
+        promotedCandidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);
     }
 
     /**
-     * A candidate that was copying transactions from another replica is no longer a replica of the failed primary, and
-     * so can neither be chosen nor acknowledge the successor's commits. This points the candidate back. If that takes long
-     * and another replica may be promoted, the candidate keeps its source instead. The inherited intent need not name the
-     * candidate, because a catch-up begins before that intent is committed.
+     * Returns the candidates of earlier attempts to the failed primary. One that is below its donor, or has no source, can
+     * neither be chosen nor vouch for the commits that it has acknowledged.
      */
-    void settleCatchUp() {
-        if (state.hasAbandonedPromotion || request.inheritedIntent().isEmpty()) {
+    void returnCandidates() throws FailoverAborted {
+        ClusterIntent frozen = intent.current();
+        List<InstanceKey> servers = frozen
+                .serversWhere(entry -> entry.isRollback()
+                        && (entry.role() == ServerIntent.Role.CANDIDATE
+                                || entry.previous().isEmpty()))
+                .stream()
+                .filter(key -> !state.lostCandidates.contains(key))
+                .toList();
+        if (servers.isEmpty()) {
             return;
         }
-        List<Instance> replicas = probeStoppedReplicas(request.inheritedIntent().get());
-        refresh(replicas.stream().filter(this::hasMovedSinceDiagnosis).toList());
-        List<Instance> copying = replicas.stream()
-                .filter(replica -> isCopying(replica, replicas))
-                .toList();
-        if (copying.isEmpty()) {
-            return;
+        for (InstanceKey key : servers) {
+            ServerIntent entry = frozen.server(key).orElseThrow();
+            frozen = frozen.with(
+                    key,
+                    entry.withThreads(new ServerIntent.Threads(
+                            /* io= */ false, entry.threads().sql())));
         }
-        boolean areNeededAsCandidates = planner.prepare(state.failure) instanceof Refusal;
-        Duration timeout = areNeededAsCandidates ? RELAY_LOG_TIMEOUT : SHORT_RELAY_LOG_TIMEOUT;
-        PlanReport report = context.run(Plan.of(new Stage(
-                "Return the candidates to their former source",
-                copying.stream().map(replica -> returnSteps(replica, timeout)).toList())));
-        List<Instance> unmoved = copying.stream()
-                .filter(replica -> report.servers().stream()
-                        .noneMatch(server ->
-                                server.key().equals(replica.key()) && server.hasCompleted(Step.ChangeSource.class)))
-                .toList();
-        if (!areNeededAsCandidates && !unmoved.isEmpty()) {
-            unmoved.forEach(replica -> state.catchUpUndo.recordInherited(replica, state.failure.failed()));
-            context.run(Plan.of(new Stage(
-                    "Let the former candidates replicate",
-                    unmoved.stream().map(Resumption::startSteps).toList())));
-        }
-        refresh(copying);
-    }
-
-    private boolean hasMovedSinceDiagnosis(Instance replica) {
-        return replica.isReplica()
-                && state.failure
-                        .topology()
-                        .member(replica.key())
-                        .filter(member -> !member.observation().upstream().equals(replica.upstream()))
-                        .isPresent();
-    }
-
-    /** Whether the replica's source is another stopped replica, which has not been promoted. */
-    private boolean isCopying(Instance replica, List<Instance> stoppedReplicas) {
-        return replica.channel()
-                .filter(ReplicationChannel::usesGtid)
-                .map(ReplicationChannel::source)
-                .filter(state.failure.stoppedByRecovery()::contains)
-                .filter(source -> stoppedReplicas.stream()
-                        .noneMatch(other ->
-                                other.key().equals(source) && CompletionPlanner.isPromoted(other, state.failure)))
-                .isPresent();
-    }
-
-    private ServerSteps returnSteps(Instance candidate, Duration relayLogTimeout) {
-        InstanceKey key = candidate.key();
-        ReplicationChannel channel = candidate.channel().orElseThrow();
-        String name = channel.name();
-        return ServerSteps.of(
-                key,
-                ServerSteps.FailurePolicy.REPORT_ONLY,
-                new Step.StopReplication(key, name, Step.Threads.IO),
-                new Step.AwaitRelayLogsApplied(key, name, relayLogTimeout),
-                new Step.StopReplication(key, name, Step.Threads.BOTH),
-                Step.ChangeSource.byGtid(key, name, state.failure.failed(), channel.gtidMode()),
-                new Step.StartReplication(key, name, Step.Threads.SQL));
-    }
-
-    private static ServerSteps startSteps(Instance candidate) {
-        InstanceKey key = candidate.key();
-        return ServerSteps.of(
-                key,
-                ServerSteps.FailurePolicy.REPORT_ONLY,
-                new Step.StartReplication(key, candidate.channel().orElseThrow().name(), Step.Threads.BOTH));
-    }
-
-    private void refresh(List<Instance> servers) {
-        if (!servers.isEmpty()) {
-            state.failure = state.failure.withTopology(context.refresh(
-                    state.failure.topology(),
-                    servers.stream().map(Instance::key).toList(),
-                    CANDIDATE_PROBE_TIMEOUT));
-        }
+        RecoveryConvergence.Result result = new RecoveryConvergence(
+                        context,
+                        context.guard(),
+                        key -> key.equals(state.failure.failed()) || state.lostCandidates.contains(key))
+                .runTowards(frozen, servers);
+        FailoverAborted.throwIfInterrupted(result.report().guardRejection());
+        state.failure = state.failure.withTopology(context.refreshWith(
+                state.failure.topology(),
+                servers.stream()
+                        .filter(key -> !result.waiting().containsKey(key)
+                                && !result.givenUp().containsKey(key))
+                        .toList(),
+                REPLICA_PROBE_TIMEOUT));
     }
 
     /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
     private Instance probeAfterFence(Instance candidate) throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(tasks.await(intent.committed()));
+        FailoverAborted.throwIfInterrupted(intent.awaitCommit());
         try (FenceAttempts.FenceLock lock =
                 context.services().activity().fences().acquireLock(candidate.key(), tasks)) {
             return probeCandidate(candidate.key()).orElse(candidate);
         }
     }
 
-    /** No server shows the loss of a commit that only the candidate had acknowledged, and a lossless cluster needs proof. */
+    /** Without required GTIDs, nothing shows the loss of a commit that only the candidate had acknowledged. */
     private boolean mayHaveLostOnlyCopy(Instance candidate) {
         return context.isReadOnlyAfterRestart(candidate)
+                && intent.earlier().required().isEmpty()
                 && state.failure.designatedSuccessor().isEmpty()
                 && AcknowledgerQuorum.of(state.failure, context.policy())
                         .filter(quorum -> quorum.members().contains(candidate.key()))
@@ -308,12 +256,11 @@ final class Resumption {
             return;
         }
         if (!state.progress.lostReplicas().containsKey(candidate)) {
-            state.freeze = planner.freezeOfInterruptedRecovery(state.failure);
+
             throw new FailoverAborted(
-                    Undo.RESTART_REPLICAS,
+                    Undo.REPLICAS_ONLY,
                     candidate
-                            + " stays read-only with replication reset, and may have transactions that the other replicas"
-                            + " lack; no replica is promoted. Run set-writeable on it, and relocate the other replicas below it");
+                            + " could not be made writable, and may have transactions that the other replicas lack; no replica is promoted");
         }
         abortIfCandidateHasReplicas(candidate, request.inheritedIntent().orElseThrow());
     }
@@ -335,12 +282,12 @@ final class Resumption {
                     });
             fenceOldPrimary(candidate);
             if (!isBeingFenced(candidate)) {
-                startLater(replicas, candidate, inheritedIntent);
+                startLater(replicas, candidate);
                 state.unreachableSuccessor = Optional.of(candidate);
                 state.resetCandidates.remove(candidate);
             }
             throw new FailoverAborted(
-                    Undo.NOTHING,
+                    Undo.REPLICAS_ONLY,
                     candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
                             + " this recovery to allow another failover");
         }
@@ -370,7 +317,7 @@ final class Resumption {
     }
 
     /** The successor may still be running, and its commits then wait for the replicas that were repointed but not started. */
-    private void startLater(List<Instance> replicas, InstanceKey successor, RecoveryIntent inheritedIntent) {
+    private void startLater(List<Instance> replicas, InstanceKey successor) {
         Map<InstanceKey, String> stopped = new TreeMap<>(state.progress.lostReplicas());
 
         stopped.keySet()
@@ -378,7 +325,7 @@ final class Resumption {
                         .filter(replica -> replica.upstream().equals(Optional.of(successor)))
                         .map(Instance::key)
                         .toList());
-        intent.proposeInherited(inheritedIntent);
+        intent.proposeInherited();
         tasks.await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(stopped));
     }
 

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run.relocation;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.relocation.RelocationPlanner;
 import io.quorate.control.act.recovery.plan.relocation.RelocationRound;
@@ -13,6 +14,7 @@ import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.BinlogCoordinates;
@@ -22,6 +24,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +72,7 @@ public final class Relocation implements Procedure {
                 context.policy().lostServers(),
                 context.policy().constraints().lastResort(),
                 context.startedAt());
-        this.intentWriter = new IntentWriter(context);
+        this.intentWriter = context.intent();
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.UNTIL_STOPPED);
     }
 
@@ -94,9 +97,15 @@ public final class Relocation implements Procedure {
         Optional<List<InstanceKey>> inheritedReplicas =
                 context.request().inheritedIntent().map(RecoveryIntent::stoppedReplicas);
         // Propose the intent now, so that its commit overlaps the probes.
-        intentWriter.proposeStop(inheritedReplicas.orElseGet(() -> diagnosedState
+        List<InstanceKey> runningReplicas = inheritedReplicas.orElseGet(() -> diagnosedState
                 .withRestartableReplicas(diagnosedState, List.of())
-                .runningReplicas()));
+                .runningReplicas());
+        runningReplicas.forEach(key -> diagnosedState
+                .topology()
+                .member(key)
+                .flatMap(Member::instance)
+                .ifPresent(replica -> intentWriter.add(replica, ServerIntent.Threads.BOTH)));
+        intentWriter.proposeStop(runningReplicas);
 
         CompletionStage<Boolean> isFailedServerBack = tasks.fork(
                 () -> !wasReachableAtDiagnosis() && context.failedServerPing().isReachable());
@@ -107,13 +116,14 @@ public final class Relocation implements Procedure {
                         .replicaReconnectedSince(diagnosedState)
                         .map(replica -> replica + " is connected to " + diagnosedState.failed() + " again");
         if (evidenceOfReturn.isPresent()) {
+            converge(intentWriter.unsettled(), context.guard());
             return unsuccessful("the server came back before anything was done: " + evidenceOfReturn.get()
                     + "; nothing was changed");
         }
         RelocationState state =
                 probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
         recordBlockedReplicas(probedState);
-        Optional<String> commitError = tasks.await(intentWriter.committed());
+        Optional<String> commitError = intentWriter.awaitCommit();
         if (commitError.isPresent()) {
             return interrupted(commitError.get());
         }
@@ -122,9 +132,8 @@ public final class Relocation implements Procedure {
         for (Optional<RelocationRound> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
             if (report.guardRejection().isPresent()) {
-                // Restart the replicas that this round stopped, because no other recovery does so after a cancellation.
-                // If this node has lost its lease, the next leader restarts them instead.
-                context.run(StoppedReplicas.restartPlan(report), context.lease());
+                // A cancelled recovery may still restart the replicas that it has stopped.
+                converge(intentWriter.unsettled(), context.lease());
                 return interrupted(report.guardRejection().get());
             }
             state = afterRound(round.get(), report, state);
@@ -167,12 +176,29 @@ public final class Relocation implements Procedure {
 
     /** Counts the replicas that an interrupted recovery has moved, and starts those that it left stopped. */
     private void finishInterruptedMoves(RelocationState state, List<InstanceKey> replicas) {
-        InterruptedMoves interruptedMoves = new InterruptedMoves(state.topology(), state.failed());
-        interruptedMoves.alreadyReplicating(replicas).forEach(key -> history.addAlreadyMoved(key, state.topology()));
-        PlanReport report = context.run(
-                interruptedMoves.restartPlan(replicas, state.policy().replicaTimeout()));
-        progress.addParticipants(report);
-        MoveHistory.movedReplicas(report).forEach(key -> history.addAlreadyMoved(key, state.topology()));
+        List<InstanceKey> moved = replicas.stream()
+                .filter(intentWriter.unsettled()::contains)
+                .filter(key -> state.topology()
+                        .member(key)
+                        .filter(Member::isLastCheckValid)
+                        .flatMap(Member::channel)
+                        .filter(channel -> !channel.source().equals(state.failed()))
+                        .isPresent())
+                .toList();
+        RecoveryConvergence.Result result = converge(moved, context.guard());
+        moved.stream()
+                .filter(key ->
+                        !result.waiting().containsKey(key) && !result.givenUp().containsKey(key))
+                .forEach(key -> history.addAlreadyMoved(key, state.topology()));
+    }
+
+    private RecoveryConvergence.Result converge(List<InstanceKey> replicas, StepGuard guard) {
+        RecoveryConvergence.Result result = new RecoveryConvergence(
+                        context, guard, key -> key.equals(diagnosedState.failed()) || pendingRetries.containsKey(key))
+                .run(replicas);
+        progress.addParticipants(result.report());
+        result.errors().forEach(progress::addError);
+        return result;
     }
 
     private Optional<RelocationRound> nextRound(RelocationState state) {
@@ -187,6 +213,7 @@ public final class Relocation implements Procedure {
         moveOutcome.deferred().forEach((key, reason) -> progress.addError(key + " is not moved yet: " + reason));
         progress.addParticipants(moveOutcome.report());
         history.add(round, moveOutcome.report());
+        intentWriter.settle(MoveHistory.movedReplicas(moveOutcome.report()));
         return moveOutcome.report();
     }
 
@@ -216,6 +243,9 @@ public final class Relocation implements Procedure {
                     .forEach(replica -> retries.put(replica.key(), "it is unreachable"));
         }
         tasks.await(moves.retryLater(retries));
+        intentWriter.settle(state.pendingReplicas().stream()
+                .filter(key -> context.request().predecessor().isEmpty() && !retries.containsKey(key))
+                .toList());
     }
 
     private ProcedureResult result(RelocationState state) {

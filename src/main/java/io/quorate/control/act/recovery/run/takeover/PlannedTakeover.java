@@ -19,6 +19,7 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
@@ -28,9 +29,10 @@ import io.quorate.control.act.recovery.run.RecoveryProxies;
 import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -153,7 +155,7 @@ final class PlannedTakeover implements Procedure {
             context.record(plan.target() + " is writable; writes were unavailable for "
                     + outage.elapsed().toMillis() + " ms");
         } catch (TakeoverAborted aborted) {
-            return new TakeoverUndo(context, plan, policy, preflight, runner, this::releaseProxies)
+            return new TakeoverUndo(context, plan, preflight, runner, this::releaseProxies)
                     .run(aborted, writeOutage, hasDisabledEvents);
         }
         try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
@@ -201,8 +203,30 @@ final class PlannedTakeover implements Procedure {
      * the takeover if this node dies.
      */
     private void storeIntent() throws TakeoverAborted {
-        RecoveryIntent intent = new RecoveryIntent(plan.pausedReplicas(), Optional.of(plan.target()));
-        abortIfInterrupted(ResumedTakeover.storeIntent(context, intent, "the takeover's intent"));
+        IntentWriter intent = context.intent();
+        for (InstanceKey key : plan.prediction().sources().keySet()) {
+            context.request()
+                    .topology()
+                    .member(key)
+                    .flatMap(Member::instance)
+                    .ifPresent(server -> intent.add(
+                            server,
+                            plan.pausedReplicas().contains(key)
+                                    ? ServerIntent.Threads.BOTH
+                                    : ServerIntent.Threads.NONE));
+        }
+        intent.add(plan.pair().target().instance().orElseThrow(), ServerIntent.Threads.BOTH);
+        intent.update(
+                plan.primary(),
+                entry -> entry.withRole(ServerIntent.Role.PRIMARY)
+                        .withChannel(
+                                Optional.of(ServerIntent.Channel.of(plan.pair().targetChannel())))
+                        .withThreads(
+                                plan.request().startsOldPrimary()
+                                        ? ServerIntent.Threads.BOTH
+                                        : ServerIntent.Threads.NONE));
+        intent.proposePromotion(plan.pausedReplicas(), plan.target());
+        abortIfInterrupted(intent.awaitCommit());
         abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
     }
 
@@ -382,19 +406,27 @@ final class PlannedTakeover implements Procedure {
         Progress progress = runner.progress();
         CompletionStage<List<String>> proxyFailures = proxies.switchTo(plan.target(), context);
         context.propose(new PromotionChanges(context.request(), context.policy())
-                .forTakeover(plan.target(), context.services()));
+                .forTakeover(plan.target(), targetChecks.verifiedGtids(), context.services()));
+        context.intent().promote(plan.target());
+        context.intent().settle(plan.replicasMovedBeforeSwitch());
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
         detachTarget();
         for (PlanReport report : tasks.inParallel(
                 List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
             runner.add(report);
+            context.intent()
+                    .settle(report.servers().stream()
+                            .filter(Progress::isRepointedAndStarted)
+                            .map(ServerStepsReport::key)
+                            .toList());
             runner.retryFailedMoves(report, plan.pausedReplicas());
             if (plan.request().startsOldPrimary()) {
                 progress.addIfNotAttached(plan.primary(), report);
             }
         }
         runner.runAndReport(plan.events().enablePlan());
+        runner.leaveOldPrimaryToRejoin();
         tasks.await(proxyFailures).forEach(progress::addError);
         return new ProcedureResult(
                 progress.takeoverResult(
@@ -411,6 +443,8 @@ final class PlannedTakeover implements Procedure {
         runner.add(report);
         if (hasFailedOn(plan.target(), report)) {
             context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
+        } else if (report.guardRejection().isEmpty()) {
+            context.intent().settle(List.of(plan.target()));
         }
         if (hasFailedOn(plan.primary(), report)) {
             runner.runAndReport(plan.copyReplicationAccount());

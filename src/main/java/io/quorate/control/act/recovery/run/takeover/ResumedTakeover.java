@@ -2,12 +2,11 @@ package io.quorate.control.act.recovery.run.takeover;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.recovery.plan.takeover.InterruptedTakeover;
-import io.quorate.control.act.recovery.plan.takeover.RollForward;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.HookContexts;
@@ -16,14 +15,18 @@ import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -145,24 +148,6 @@ public final class ResumedTakeover implements Procedure {
         return context.lease().rejectionReason().isEmpty() && !context.mustStop();
     }
 
-    /**
-     * Commits the takeover's intent (its target and the replicas that it moves) to the Raft log. Returns the reason if
-     * that fails.
-     *
-     * @param intentDescription describes the intent, for use in the error message
-     */
-    static Optional<String> storeIntent(RecoveryContext context, RecoveryIntent intent, String intentDescription) {
-        RecordIntent change =
-                new RecordIntent(context.request().uid(), context.lease().epoch(), intent);
-        return context.tasks()
-                .await(context.services()
-                        .log()
-                        .propose(change)
-                        .handle((outcome, error) -> error == null
-                                ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                                : Optional.of("failed to store " + intentDescription + ": " + error.getMessage())));
-    }
-
     /** No claim has protected the servers since the takeover ended, so anything may have happened to them. */
     private Optional<String> obstacleAfterEnd() {
         Topology servers = preflight.probe(InterruptedTakeover.serversToProbe(
@@ -196,11 +181,13 @@ public final class ResumedTakeover implements Procedure {
                     failed("the takeover was interrupted before it changed anything"), Optional.empty());
         }
         // The next leader needs the intent if this node is interrupted too.
-        Optional<String> storeError = storeIntent(context, intent.get(), "the takeover's progress");
+        context.intent().proposePromotion(intent.get().stoppedReplicas(), target());
+        Optional<String> storeError = context.intent().awaitCommit();
         if (storeError.isPresent()) {
             return new ProcedureResult(failed("interrupted: " + storeError.get()), storeError);
         }
         InterruptedTakeover takeover = probeUntilTargetAnswers();
+        keepStoppedIfUnknown(takeover, intent.get());
         return switch (takeover.state()) {
             case TARGET_WRITABLE -> rollForward(takeover);
             case TARGET_READ_ONLY ->
@@ -208,21 +195,26 @@ public final class ResumedTakeover implements Procedure {
                         ? rollForward(takeover)
                         : rollBack(takeover);
             case TARGET_UNREACHABLE ->
-                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
-                                && takeover.rollForward().isPossibleWithoutTarget()
+                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target())) && takeover.isByGtid()
                         ? rollForward(takeover)
                         : leaveUnchanged(takeover);
         };
     }
 
     /**
-     * Whether the takeover changed the cluster's name to the target's key. If the cluster already had that name before
+     * Whether the intent or the cluster's name shows the target as the primary. If the cluster already had that name before
      * the takeover, as a cluster of co-primaries can, the name proves nothing.
      */
     private boolean isRecordedAsPrimary(InstanceKey target) {
         String name = target.toString();
-        return !name.equals(interruptedRecord.failure().clusterName())
-                && context.services().log().state().clusters().findByName(name).isPresent();
+        return context.intent().current().primary().equals(target)
+                || (!name.equals(interruptedRecord.failure().clusterName())
+                        && context.services()
+                                .log()
+                                .state()
+                                .clusters()
+                                .findByName(name)
+                                .isPresent());
     }
 
     private InterruptedTakeover probeUntilTargetAnswers() {
@@ -261,26 +253,35 @@ public final class ResumedTakeover implements Procedure {
         CompletionStage<List<String>> proxyFailures =
                 context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
         PromotionChanges changes = new PromotionChanges(context.request(), context.policy());
-        context.propose(changes.forTakeover(target, context.services()));
-        RollForward rollForward = takeover.rollForward();
-        if (rollForward.leavesPrimaryDetached()) {
-            progress.addError(
-                    takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
-                            + target + " is unknown; attach it manually");
-        }
-        PlanReport report = runner.runAndReport(rollForward.plan()).then(restartPausedReplicas(takeover));
-        progress.addIfNotAttached(takeover.primary(), report);
-        runner.retryFailedMoves(report, takeover.pausedReplicas());
-        runner.retryMoves(rollForward.unreachableReplicas());
-        if (takeover.state() == InterruptedTakeover.State.TARGET_UNREACHABLE
-                || report.failures().stream().anyMatch(steps -> steps.key().equals(target))) {
+        InstanceKey primary = takeover.primary();
+        boolean isPublished = context.intent().current().primary().equals(target);
+        context.propose(changes.forTakeover(
+                target,
+                takeover.reachableInstance(primary)
+                        .filter(server -> !isPublished
+                                && takeover.isByGtid()
+                                && server.channels().isEmpty())
+                        .flatMap(server -> server.gtid().executed()),
+                context.services()));
+        context.intent().promote(target);
+        runner.runAndReport(takeover.setPrimaryReadOnly());
+        if (!runner.converge(target::equals, takeover.topology()).isComplete()) {
             context.propose(changes.forAttachedTarget(target));
         }
+        runner.converge(primary::equals, takeover.topology()).waiting().forEach(progress::addLostReplica);
+        runner.retryMoves(runner.converge(key -> !key.equals(target) && !key.equals(primary), takeover.topology())
+                .waiting());
+        runner.runAndReport(takeover.enableEvents(target));
+        runner.leaveOldPrimaryToRejoin();
         context.tasks().await(proxyFailures).forEach(progress::addError);
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
         return new ProcedureResult(
-                progress.takeoverResult(target, alias, rollForward.recoveryMethodName(), BinlogCoordinates.NONE),
-                report.guardRejection());
+                progress.takeoverResult(
+                        target,
+                        alias,
+                        takeover.isByGtid() ? "MasterRecoveryGTID" : "NotMasterRecovery",
+                        BinlogCoordinates.NONE),
+                runner.interruption());
     }
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
@@ -290,11 +291,14 @@ public final class ResumedTakeover implements Procedure {
                 WriteRestore.requirements(context, context.firstAttemptAt(), List.of(takeover.target())),
                 takeover.restoreWrites(),
                 context.guard());
-        PlanReport report = runner.runAndReport(takeover.rollBack()).then(restartPausedReplicas(takeover));
+        boolean isComplete = runner.rollBack(takeover.target(), takeover.topology());
+        PlanReport report = runner.runAndReport(takeover.enableEvents(takeover.primary()));
         String state;
         if (restore.hasRestarted()) {
             state = WriteRestore.describeRestart(takeover.primary());
-        } else if (restore.failure().isPresent() || !report.failures().isEmpty()) {
+        } else if (restore.failure().isPresent()
+                || !isComplete
+                || !report.failures().isEmpty()) {
             state = "the rollback is incomplete";
         } else {
             state = takeover.wasPrimaryReadOnly()
@@ -309,23 +313,52 @@ public final class ResumedTakeover implements Procedure {
         }
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
-                restore.interruption().or(report::guardRejection));
+                restore.interruption().or(runner::interruption));
     }
 
     private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {
-        PlanReport report = restartPausedReplicas(takeover);
+        // Without a decision, each replica only runs again, with whichever source it has.
+        ClusterIntent unmoved = context.intent().current();
+        List<InstanceKey> replicas = unmoved.serversWhere(entry -> entry.role() == ServerIntent.Role.REPLICA);
+        for (InstanceKey key : replicas) {
+            ServerIntent entry = unmoved.server(key).orElseThrow();
+            unmoved = unmoved.with(
+                    key,
+                    entry.withWantedSource(takeover.reachableInstance(key)
+                            .flatMap(Instance::upstream)
+                            .filter(entry.knownSources()::contains)
+                            .or(entry::wantedSource)));
+        }
+        runner.add(new RecoveryConvergence(
+                        context,
+                        context.guard(),
+                        key -> takeover.reachableInstance(key).isEmpty())
+                .runTowards(unmoved, replicas)
+                .report());
         return new ProcedureResult(
                 failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
                         + " is left unchanged. " + defer()),
-                report.guardRejection());
+                runner.interruption());
+    }
+
+    /** The first releases also listed the replicas that an operator had stopped. */
+    private void keepStoppedIfUnknown(InterruptedTakeover takeover, RecoveryIntent recorded) {
+        for (InstanceKey key : recorded.stoppedReplicas()) {
+            if (TakeoverEvidence.isFromOlderRelease(interruptedRecord.failure())
+                    && takeover.reachableInstance(key)
+                            .filter(Instance::isReplicating)
+                            .isEmpty()) {
+                context.intent().update(key, entry -> entry.withThreads(ServerIntent.Threads.NONE));
+                runner.progress()
+                        .addError(
+                                key
+                                        + " is not started: an older Quorate version began the takeover, and did not record whether it was running; run start-replica on it if it should replicate");
+            }
+        }
+        context.intent().proposeAdditions();
     }
 
     private String defer() {
         return new UndoStore(context).deferTakeover(interruptedRecord.startedAt());
-    }
-
-    private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
-        takeover.stoppedReplicaErrors().forEach(runner.progress()::addError);
-        return runner.runAndReport(takeover.restartPausedReplicas());
     }
 }

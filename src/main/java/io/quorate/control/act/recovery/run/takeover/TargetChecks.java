@@ -102,6 +102,11 @@ final class TargetChecks {
                 .withOtherWriters(List.of(plan.primary()), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE);
     }
 
+    /** The target's transactions after its catch-up. */
+    Optional<GtidSet> verifiedGtids() {
+        return verifiedGtids;
+    }
+
     private Optional<GtidSet> readExecuted(InstanceKey server, Deadline deadline)
             throws ServerException, TimeoutException {
         return TimedQuery.run(context, server, deadline.remaining(), ServerGateway::readStatus)

@@ -249,7 +249,7 @@ class DeadPrimaryPlannerTest {
                 + db3 stopped
                 """));
         String planText = preparation.foldPreparation(
-                ioThreadStop -> ioThreadStop.plan() + "undone by\n" + ioThreadStop.undoPlan(),
+                ioThreadStop -> ioThreadStop.plan() + "stops " + ioThreadStop.stoppedReplicas() + "\n",
                 refusal -> refusal.reasons().toString());
         assertThat(planText).isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
@@ -257,9 +257,7 @@ class DeadPrimaryPlannerTest {
                    db2:3306: read replication position
                    db3:3306: stop the I/O thread
                    db3:3306: read replication position
-                undone by
-                1. Restart the replicas' I/O threads
-                   db2:3306: start replication
+                stops [db2:3306]
                 """);
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.control.act.recovery.plan.retry;
+package io.quorate.control.act.recovery.plan.converge;
 
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;

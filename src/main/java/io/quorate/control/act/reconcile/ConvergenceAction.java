@@ -1,0 +1,280 @@
+package io.quorate.control.act.reconcile;
+
+import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.IntentChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.PlanExecutor;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.move.Rejoin;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.operations.run.StatusWriter;
+import io.quorate.control.act.reconcile.plan.ConvergenceRule;
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.control.act.reconcile.plan.ReplicaRepair;
+import io.quorate.control.act.reconcile.plan.ServerFacts;
+import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.converge.NextAction;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Adopt;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Done;
+import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
+import io.quorate.control.act.recovery.plan.converge.NextAction.RejoinBelow;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
+import io.quorate.control.act.recovery.run.ConvergenceLoop;
+import io.quorate.control.act.recovery.run.LoweredTimeouts;
+import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.control.act.recovery.run.StepJournal;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.ServerIntent;
+import io.quorate.model.intent.ServerIntent.Role;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Brings one server to its intent after its recovery has ended. The same object makes every attempt for one recovery.
+ * Blocks the calling thread. Not for concurrent use.
+ */
+final class ConvergenceAction {
+
+    private static final int MAX_BACKOFF_SECONDS = 30;
+    private static final Duration REJOIN_RETRY_DELAY = Duration.ofSeconds(10);
+
+    /** Retries can last for days, and must not fill the recovery's timeline. */
+    private static final int MAX_TIMELINE_ENTRIES = 10;
+
+    private final RecoveryServices services;
+    private final InstanceKey key;
+    private final String recoveryUid;
+    private final Predicate<InstanceKey> isUnreachable;
+    private final Function<OperationRequest, OperationReport> operationRunner;
+    private final StepJournal journal;
+    private final Set<String> recordedReasons = new HashSet<>();
+
+    /** Whether a replica without a stored entry was found running. An attempt that fails half-way leaves it stopped. */
+    private boolean wasRunning;
+
+    private boolean isReplicating;
+    private boolean hasChangedServer;
+    private int failureCount;
+    private Duration retryDelay = Duration.ZERO;
+
+    ConvergenceAction(
+            RecoveryServices services,
+            ServerRepair.Converge repair,
+            Predicate<InstanceKey> isUnreachable,
+            Function<OperationRequest, OperationReport> operationRunner) {
+        this.services = services;
+        this.key = repair.key();
+        this.recoveryUid = repair.entry().recoveryUid();
+        this.isUnreachable = isUnreachable;
+        this.operationRunner = operationRunner;
+        this.journal = new StepJournal(recoveryUid, services.log(), services.tasks());
+        journal.open();
+    }
+
+    String recoveryUid() {
+        return recoveryUid;
+    }
+
+    /** Makes one attempt, and returns the minimum time until the next. */
+    Duration attempt(ServerRepair.Converge repair, LeaderLease lease) {
+        retryDelay = Duration.ZERO;
+        StepGuard guard = lease.and(() -> ConvergenceRule.reasonToWait(
+                repair,
+                state(),
+                services.activity().isMoving(key),
+                services.tasks().instant()));
+        if (guard.rejectionReason().isPresent()) {
+            return retryDelay;
+        }
+        NextAction action = converge(repair, guard);
+        if (guard.rejectionReason().isPresent()) {
+            return retryDelay;
+        }
+        if (action instanceof RejoinBelow rejoin) {
+            action = rejoin(rejoin.source());
+        }
+        if (action instanceof Wait wait) {
+            recordWait(wait.reason());
+        } else {
+            finish(repair.entry(), action);
+        }
+        return retryDelay;
+    }
+
+    private NextAction converge(ServerRepair.Converge repair, StepGuard guard) {
+        RecoveryPolicy policy =
+                services.policies().of(repair.intent().primary().toString()).recovery();
+        try {
+            return new ConvergenceLoop(
+                            services,
+                            services.gateways(),
+                            policy,
+                            /* isInRecovery= */ false,
+                            isUnreachable,
+                            plan -> run(plan, repair, guard))
+                    .run(key, server -> {
+                        isReplicating = server.isReplicating();
+                        wasRunning |= repair.entry().previous().isEmpty() && isRunning(server, repair.entry());
+                        return repair.intent().with(key, entry(repair));
+                    });
+        } catch (ServerException e) {
+            backOff();
+            boolean isLost = e.failure().kind() == ProbeFailure.Kind.REFUSED
+                    && repair.entry().role() == Role.REPLICA
+                    && repair.entry().previous().isEmpty()
+                    && state().recoveries()
+                            .recovery(recoveryUid)
+                            .flatMap(RecoveryRecord::result)
+                            .filter(result -> result.lostReplicas().contains(key))
+                            .isPresent();
+            return isLost ? new NeedsOperator("it is down") : new Wait("it is unreachable");
+        }
+    }
+
+    private boolean isRunning(Instance server, ServerIntent entry) {
+        return server.channels().stream()
+                .filter(channel -> entry.knownSources().contains(channel.source()))
+                .anyMatch(channel -> !channel.isStoppedByOperator()
+                        || (channel.sqlThread().isRunning()
+                                && ReconnectIntent.of(state(), key).isPresent()));
+    }
+
+    private ServerIntent entry(ServerRepair.Converge repair) {
+        return wasRunning ? repair.entry().withThreads(ServerIntent.Threads.BOTH) : repair.entry();
+    }
+
+    private PlanReport run(Plan plan, ServerRepair.Converge repair, StepGuard guard) {
+        if (wasRunning
+                && storedEntry().isEmpty()
+                && services.log().supports(Formats.V7)
+                && guard.rejectionReason().isEmpty()) {
+            commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
+        }
+        try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, "convergence", guard, guard)) {
+            PlanReport report = new PlanExecutor(
+                            writers, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
+                    .run(plan, guard, step -> {});
+            hasChangedServer = true;
+            if (report.ranToCompletion()) {
+                report.servers().forEach(server -> server.steps().forEach(step -> journal.record(step.describe())));
+            } else {
+                backOff();
+            }
+            return report;
+        }
+    }
+
+    private NextAction rejoin(InstanceKey source) {
+        retryDelay = REJOIN_RETRY_DELAY;
+        OperationReport report = operationRunner.apply(OperationRequest.of(new Rejoin(key, source), PendingUndo.TAG));
+        if (report instanceof OperationReport.Refused refused) {
+            return ReplicaRepair.isTemporary(refused.refusal())
+                            || List.of(RefusalCode.NO_SUITABLE_SERVER, RefusalCode.WRONG_STATE)
+                                    .contains(refused.refusal().code())
+                    ? new Wait(refused.refusal().message())
+                    : new NeedsOperator(refused.refusal().message());
+        }
+        hasChangedServer = true;
+        return report instanceof OperationReport.FinishedRun run && run.isDone()
+                ? new Done()
+                : new Wait("its rejoin has failed");
+    }
+
+    /** Records the result, and removes the entry with the status and the tag that announce it. */
+    private void finish(ServerIntent entry, NextAction action) {
+        String message = describe(entry, action);
+        Optional<ServerStatus> pending =
+                state().recoveries().serverStatuses().of(key).filter(ServerStatus::isRepointPending);
+        if (pending.isPresent()) {
+            services.tasks()
+                    .await(new StatusWriter(services.log(), services.tasks())
+                            .commit(
+                                    pending.get(),
+                                    action instanceof Done || (action instanceof Adopt && isReplicating)
+                                            ? ServerStatus.Event.REJOINED
+                                            : ServerStatus.Event.LOST,
+                                    message));
+        } else if (hasChangedServer || !(action instanceof Done)) {
+            journal.record(message);
+        }
+        if (action instanceof Adopt) {
+            RepairAudit.record(services, "adopt-change", key, message);
+        } else if (action instanceof Done
+                && hasChangedServer
+                && entry.wantedSource().isPresent()
+                && (entry.isRollback() || entry.role() == Role.CANDIDATE)) {
+            RepairAudit.record(services, "undo-recovery", key, message);
+        }
+        storedEntry()
+                .filter(stored -> stored.recoveryUid().equals(recoveryUid)
+                        && stored.wantedSource().equals(entry.wantedSource()))
+                .ifPresent(stored -> commit(
+                        new IntentChange.DropServerIntent(key, stored, action instanceof Done && entry.isRollback())));
+        String tag = entry.isOfFailover() ? PendingUndo.TAG : ReservedTags.REPLACED_SOURCE_TAG;
+        if (entry.role() == Role.CANDIDATE
+                && storedEntry().isEmpty()
+                && ServerFacts.tag(state(), key, tag).isPresent()) {
+            commit(new MetadataChange.DeleteTag(key, tag));
+        }
+    }
+
+    private String describe(ServerIntent entry, NextAction action) {
+        if (action instanceof Adopt adopt) {
+            return key + " keeps a change that Quorate did not make: " + adopt.change();
+        }
+        if (action instanceof NeedsOperator needed) {
+            return key + " cannot be repointed and keeps its source: " + needed.reason();
+        }
+        if (entry.wantedSource().isEmpty()) {
+            return key + " is disconnected from the old primary";
+        }
+        return entry.isRollback()
+                ? "the replication of " + key + " is restored"
+                : "background repointing of " + key + " is complete";
+    }
+
+    private void recordWait(String reason) {
+        if (recordedReasons.size() < MAX_TIMELINE_ENTRIES && recordedReasons.add(reason)) {
+            journal.record(key + " is not repointed yet: " + reason);
+        }
+    }
+
+    private void backOff() {
+        failureCount = Math.min(failureCount + 1, MAX_BACKOFF_SECONDS);
+        retryDelay = Duration.ofSeconds(failureCount);
+    }
+
+    private Optional<ServerIntent> storedEntry() {
+        return state().clusterIntents().changing(key).flatMap(intent -> intent.server(key));
+    }
+
+    private ReplicatedState state() {
+        return services.log().state();
+    }
+
+    private void commit(Change change) {
+        services.tasks().await(services.log().propose(change));
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.DerivedIntents;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.claims.ClaimPriority;
+import io.quorate.model.intent.ServerIntent;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides when the leader continues with a server that a recovery has not brought to its intent. */
+public final class ConvergenceRule {
+
+    private ConvergenceRule() {}
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        InstanceKey key = facts.key();
+        return DerivedIntents.changing(facts.state(), facts.statuses(), key)
+                .map(intent -> new ServerRepair.Converge(key, intent))
+                .filter(repair -> isWorthReading(facts)
+                        && !isLeftToOperator(facts, repair.entry())
+                        && reasonToWait(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
+                                .isEmpty())
+                .map(repair -> repair);
+    }
+
+    /** A pending repoint does not wait for the prober, because the replica may return to a fenced primary. */
+    private static boolean isWorthReading(ServerFacts facts) {
+        return facts.latestValidObservation().isPresent()
+                || facts.status().filter(ServerStatus::isRepointPending).isPresent();
+    }
+
+    /** A server without a source may be an operator's next primary. Stopped threads never wait, because commits may need them. */
+    private static boolean isLeftToOperator(ServerFacts facts, ServerIntent entry) {
+        return entry.wantedSource().isPresent()
+                && facts.reachableInstance(facts.key())
+                        .filter(server -> !server.isReplica() && server.isReadOnly())
+                        .isPresent()
+                && (facts.areRecoveriesDisabled()
+                        || facts.state()
+                                .recoveries()
+                                .recovery(entry.recoveryUid())
+                                .filter(recovery -> facts.hasDowntimeSince(facts.key(), recovery.startedAt()))
+                                .isPresent());
+    }
+
+    /**
+     * Why the server must not be changed now. Checked again before each step.
+     *
+     * @param isBeingMoved whether a recovery is still running steps on the server
+     */
+    public static Optional<String> reasonToWait(
+            ServerRepair.Converge repair, ReplicatedState state, boolean isBeingMoved, Instant now) {
+        InstanceKey key = repair.key();
+        ServerIntent entry = repair.entry();
+        if (DerivedIntents.changing(state, state.recoveries().serverStatuses(), key)
+                .flatMap(intent -> intent.server(key))
+                .filter(current -> current.recoveryUid().equals(entry.recoveryUid())
+                        && current.wantedSource().equals(entry.wantedSource()))
+                .isEmpty()) {
+            return Optional.of("its intent has changed");
+        }
+        // The target of a takeover passes its account on to the old primary.
+        Stream<InstanceKey> changed = Stream.concat(
+                Stream.of(key),
+                entry.previousSource().filter(source -> entry.wantedSource().isEmpty()).stream());
+        if (!state.fleet().known().contains(key)
+                || changed.anyMatch(server ->
+                        Claims.onServer(state, server, now).anyMatch(claim -> claim.priority() != ClaimPriority.JOB))) {
+            return Optional.of("it is in maintenance, being copied or no longer monitored");
+        }
+        boolean isInRecovery = state.recoveries()
+                        .recovery(entry.recoveryUid())
+                        .filter(RecoveryRecord::isRunning)
+                        .isPresent()
+                || Stream.concat(Stream.of(key), entry.knownSources().stream())
+                        .anyMatch(server -> Claims.recoveryOn(state, server).isPresent());
+        return isInRecovery || isBeingMoved ? Optional.of("a recovery is running") : Optional.empty();
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.IntentChange;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.RequiredGtids;
+import java.util.Optional;
+
+/** Reports a new primary that has lost its {@link RequiredGtids} in a restart, and drops them once they have served. */
+final class RequiredGtidsRule {
+
+    private RequiredGtidsRule() {}
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        InstanceKey key = facts.key();
+        RequiredGtids required = facts.state()
+                .clusterIntents()
+                .ofPrimary(key)
+                .flatMap(ClusterIntent::required)
+                .orElse(null);
+        if (required == null || Claims.recoveryOn(facts.state(), key).isPresent()) {
+            return Optional.empty();
+        }
+        RecoveryRecord recovery =
+                facts.state().recoveries().recovery(required.recoveryUid()).orElse(null);
+        Instance primary = Optional.ofNullable(recovery)
+                .flatMap(RecoveryRecord::ended)
+                .flatMap(end -> facts.probedSince(key, end))
+                .orElse(null);
+        if (recovery == null || primary == null || primary.gtid().executed().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<ServerRepair> drop =
+                Optional.of(new ServerRepair.Commit(new IntentChange.DropRequiredGtids(key, required)));
+        if (recovery.failure().key().equals(key)) {
+            // The old primary has kept its role, and the analysis compares it with its replicas.
+            return primary.isReadOnly() ? Optional.empty() : drop;
+        }
+        boolean hasRestarted =
+                Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), recovery.startedAt());
+        if (required.missingOn(primary).isEmpty()) {
+            // What has survived a restart is on disk.
+            return hasRestarted && !primary.isReadOnly() ? drop : Optional.empty();
+        }
+        if (!hasRestarted) {
+            // Only an operator can remove GTIDs from a running server.
+            return drop;
+        }
+        String loss = new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()).toTag();
+        if (!facts.tag(LostCommits.TAG).equals(Optional.of(loss))) {
+            return Optional.of(new ServerRepair.Commit(new MetadataChange.PutTag(key, LostCommits.TAG, loss)));
+        }
+        return primary.isReadOnly() ? Optional.empty() : drop;
+    }
+}

@@ -1,0 +1,186 @@
+package io.quorate.control.act.recovery.plan.converge;
+
+import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.control.act.operations.plan.ChannelStep;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Adopt;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Done;
+import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
+import io.quorate.control.act.recovery.plan.converge.NextAction.RejoinBelow;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverSteps;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.intent.ServerIntent;
+import io.quorate.model.intent.ServerIntent.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Gives a source to a server that has none: the old primary of a takeover, or a candidate whose replication was reset. */
+final class Attachment {
+
+    private final ConvergenceInput input;
+    private final Instance server;
+    private final ServerIntent entry;
+    private final InstanceKey key;
+    private final InstanceKey wanted;
+
+    Attachment(ConvergenceInput input) {
+        this.input = input;
+        this.server = input.server();
+        this.entry = input.entry();
+        this.key = input.key();
+        this.wanted = input.wantedSource();
+    }
+
+    NextAction next() {
+        if (entry.role() == Role.REPLICA || (entry.role() == Role.CANDIDATE && !entry.isOfFailover())) {
+            return new Adopt("its replication was reset");
+        }
+        if (server.upstream().filter(source -> !source.equals(wanted)).isPresent() && !input.isInRecovery()) {
+            return new Adopt("it was moved below " + server.upstream().get());
+        }
+        if (!server.isReadOnly()) {
+            return input.isInRecovery() || input.others().isFenced(key)
+                    ? new Wait("it is writable")
+                    : new Adopt("it was made writable");
+        }
+        if (input.others().isFenced(wanted)) {
+            return new Wait(wanted + " is fenced");
+        }
+        return entry.role() == Role.PRIMARY ? attachOldPrimary() : attachCandidate();
+    }
+
+    private NextAction attachOldPrimary() {
+        // Attaching it again would discard its relay logs, which may hold the only copy of a commit that it
+        // acknowledged.
+        if (!server.semiSync().sourceEnabled()
+                && server.channel()
+                        .filter(channel -> channel.source().equals(wanted) && channel.ioThread() != ThreadState.STOPPED)
+                        .isPresent()) {
+            return new Done();
+        }
+        Optional<ServerIntent.Channel> channel = gtidChannel();
+        if (channel.isEmpty()) {
+            return new NeedsOperator(
+                    "without GTIDs its position in the binary log of " + wanted + " is unknown; attach it manually");
+        }
+        if (!input.isInRecovery()) {
+            return entry.threads().io() ? rejoin() : new NeedsOperator("it is to stay stopped; attach it manually");
+        }
+        Optional<Instance> target = input.others().probe(wanted);
+        List<Step> steps = new ArrayList<>(
+                List.of(new Step.StopReplication(key, channel.get().name(), Step.Threads.BOTH)));
+        if (!hasAccount(server)
+                && target.filter(instance -> !instance.isReplica()).isEmpty()) {
+            copyAccount(channel.get()).ifPresent(steps::add);
+        }
+        steps.addAll(changeSource(channel.get()));
+        steps.addAll(demotionSteps(target));
+        // A takeover between incompatible servers was allowed on condition that the old primary stays stopped.
+        return target.filter(source -> !input.policy().compatibility().canReplicateFrom(server, source))
+                        .isPresent()
+                ? Run.of(steps, /* isLast= */ true)
+                : new ThreadStart(input).after(steps, channel.get().name(), wanted);
+    }
+
+    private List<Step> demotionSteps(Optional<Instance> target) {
+        if (input.policy().durability().isManaged()) {
+            return TakeoverSteps.managedDemotionSteps(server, input.isRecordedAcknowledger());
+        }
+        // A target that does not answer has inherited semi-sync, and its commits may need this server.
+        return target.map(source -> TakeoverSteps.semiSyncDemotionSteps(server, source))
+                .orElseGet(() -> server.semiSync().sourceEnabled()
+                        ? TakeoverSteps.managedDemotionSteps(server, /* acknowledges= */ true)
+                        : List.of());
+    }
+
+    /** A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. */
+    private NextAction attachCandidate() {
+        if (!entry.isRollback() && input.policy().lostServers().rejoinMode() == RejoinMode.NEVER) {
+            return new NeedsOperator("its replication was reset, and the policy lets no server rejoin");
+        }
+        Optional<ServerIntent.Channel> channel = gtidChannel();
+        if (channel.isEmpty()) {
+            return new NeedsOperator(
+                    "its replication was reset, and without GTIDs its position on " + wanted + " is not known");
+        }
+        if (!entry.isRollback()
+                || !hasTakenNoWrites()
+                || input.others().probe(wanted).isPresent()) {
+            return rejoin();
+        }
+        Optional<Step> account = copyAccount(channel.get());
+        if (account.isEmpty() && !server.replicationCredentialsAvailable()) {
+            return new Wait("no replication account is known; set ReplicationUser and ReplicationPassword");
+        }
+        List<Step> steps = new ArrayList<>(new CandidateSettings(input).restoreSteps());
+        steps.add(account.orElseGet(
+                () -> new ChannelStep.RenewAccount(key, channel.get().name(), false)));
+        steps.addAll(changeSource(channel.get()));
+        return new ThreadStart(input).after(steps, channel.get().name(), wanted);
+    }
+
+    private NextAction rejoin() {
+        return input.isWritable(wanted) ? new RejoinBelow(wanted) : new Wait(wanted + " is unreachable or read-only");
+    }
+
+    private boolean hasTakenNoWrites() {
+        return server.semiSync().waitingCommits() == 0
+                && server.gtid()
+                        .executed()
+                        .map(executed ->
+                                UnreplicatedTransactions.writtenBy(executed, server.serverUuid(), server.serverId()))
+                        .filter(own -> own.isEmpty()
+                                || input.intent()
+                                        .required()
+                                        .filter(required -> UnreplicatedTransactions.of(own, required.set())
+                                                .isEmpty())
+                                        .isPresent())
+                        .isPresent();
+    }
+
+    private Optional<ServerIntent.Channel> gtidChannel() {
+        Positioning ofMySql =
+                server.gtid().supportsOracleGtid() ? Positioning.ORACLE_GTID : Positioning.FILE_AND_POSITION;
+        Positioning supported = server.version().isMariaDb() ? Positioning.MARIADB_GTID : ofMySql;
+        // A failover uses GTIDs wherever the servers have them, and a takeover only if its target did.
+        return entry.channel()
+                .filter(channel -> !entry.isOfFailover())
+                .or(() -> Optional.of(new ServerIntent.Channel(
+                        entry.channel().map(ServerIntent.Channel::name).orElse(""), supported)))
+                .filter(channel -> channel.positioning() != Positioning.FILE_AND_POSITION);
+    }
+
+    private List<Step> changeSource(ServerIntent.Channel channel) {
+        Step change = Step.ChangeSource.byGtid(key, channel.name(), wanted, channel.positioning());
+        return channel.positioning() == Positioning.MARIADB_GTID
+                ? List.of(new BinlogStep.SetSlavePosFromBinlog(key), change)
+                : List.of(change);
+    }
+
+    private Optional<Step> copyAccount(ServerIntent.Channel channel) {
+        return Stream.concat(input.others().formerReplicas().stream(), server.replicas().stream())
+                .filter(other -> !other.equals(key))
+                .flatMap(other -> input.others().probe(other).stream())
+                .filter(other -> other.replicationCredentialsAvailable()
+                        && other.channel().isPresent())
+                .findFirst()
+                .map(other -> new Step.CopyAccount(
+                        key,
+                        channel.name(),
+                        other.key(),
+                        other.channel().orElseThrow().name()));
+    }
+
+    static boolean hasAccount(Instance server) {
+        return server.channels().stream().anyMatch(channel -> !channel.user().isEmpty());
+    }
+}

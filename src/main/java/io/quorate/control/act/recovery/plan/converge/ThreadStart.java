@@ -1,0 +1,88 @@
+package io.quorate.control.act.recovery.plan.converge;
+
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Done;
+import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
+import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.model.intent.ServerIntent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts the threads that a replica should run, with whichever source it has. */
+record ThreadStart(ConvergenceInput input) {
+
+    NextAction next() {
+        ReplicationChannel channel = input.channel();
+        ServerIntent.Threads wanted = wantedThreads(channel.source());
+        boolean isBack = isPreviousSource(channel.source());
+        boolean startsIo = wanted.io() && channel.ioThread() == ThreadState.STOPPED;
+        boolean startsSql = wanted.sql() && channel.sqlThread() == ThreadState.STOPPED;
+        if (!startsIo && !startsSql) {
+            return isBack || !wanted.io() || channel.ioThread().isRunning()
+                    ? new Done()
+                    : new Wait("it is not connected to " + channel.source() + " yet");
+        }
+        if (channel.sqlError().isPresent() && !(isBack && startsIo)) {
+            return new NeedsOperator("its SQL thread stopped with error " + channel.sqlError());
+        }
+        if (!isBack && channel.ioError().isPresent() && !channel.ioError().isLostConnection()) {
+            return new NeedsOperator("its I/O thread stopped with error " + channel.ioError());
+        }
+        if (channel.ioThread() == ThreadState.STOPPED
+                && channel.wouldPurgeRelayLogs()
+                && !input.mayDiscardRelayLogs()) {
+            return new Wait("starting it would discard relay logs that may hold the only copy of a commit");
+        }
+        return after(List.of(), channel.name(), channel.source());
+    }
+
+    /** Keeps a replica running that cannot be moved, and otherwise returns the reason why it cannot. */
+    NextAction before(NextAction obstacle) {
+        return next() instanceof Run start ? new Run(start.plan(), /* isLast= */ false) : obstacle;
+    }
+
+    /** The given steps, followed by the start of the threads. */
+    Run after(List<Step> earlierSteps, String channel, InstanceKey source) {
+        InstanceKey key = input.key();
+        ServerIntent.Threads wanted = wantedThreads(source);
+        List<Step> steps = new ArrayList<>(earlierSteps);
+        boolean isBack = isPreviousSource(source);
+        if (wanted.io() && !isBack) {
+            steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
+        } else if (wanted.io()) {
+            steps.add(new Step.StartReplication(key, channel, wanted.sql() ? Step.Threads.BOTH : Step.Threads.IO));
+        } else if (wanted.sql()) {
+            steps.add(new Step.StartReplication(key, channel, Step.Threads.SQL));
+        }
+        // The source to which a failover returns may be down, and a recovery must not wait for it.
+        if (input.isInRecovery()
+                && wanted.equals(ServerIntent.Threads.BOTH)
+                && !(isBack && input.entry().kind() != RecoveryKind.TAKEOVER)
+                && input.others().probe(source).isPresent()) {
+            steps.add(new Step.AwaitReplicating(
+                    key,
+                    channel,
+                    input.policy().otherFailures().operationPolicy().replicaTimeout()));
+        }
+        return Run.of(steps, isBack || input.isInRecovery());
+    }
+
+    /** A failover starts both threads of a repointed replica, unless an operator had stopped its I/O thread. */
+    private ServerIntent.Threads wantedThreads(InstanceKey source) {
+        ServerIntent entry = input.entry();
+        if (!entry.isOfFailover() || isPreviousSource(source)) {
+            return entry.threads();
+        }
+        return entry.threads().io() ? ServerIntent.Threads.BOTH : ServerIntent.Threads.NONE;
+    }
+
+    private boolean isPreviousSource(InstanceKey source) {
+        return input.entry().previousSource().equals(Optional.of(source));
+    }
+}

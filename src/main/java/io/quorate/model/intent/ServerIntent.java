@@ -1,0 +1,168 @@
+package io.quorate.model.intent;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerIdentity;
+import io.quorate.model.ThreadState;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What a server's replication was before a recovery, and what it should be. A state that is neither of these, nor a step
+ * between them, is an operator's. The component names are stored.
+ *
+ * @param wantedSource the previous source until the recovery has a successor; empty for a primary
+ * @param interimSources the other sources that Quorate may have given the server
+ * @param threads the threads that should run
+ * @param channel how to create the channel if the server has none; empty if that is unknown
+ * @param previous empty if the entry was derived from the records of an older log format
+ */
+public record ServerIntent(
+        String recoveryUid,
+        RecoveryKind kind,
+        Role role,
+        Optional<InstanceKey> previousSource,
+        Optional<InstanceKey> wantedSource,
+        SortedSet<InstanceKey> interimSources,
+        Threads threads,
+        Optional<Channel> channel,
+        Optional<Previous> previous) {
+
+    public enum Role {
+        REPLICA,
+        /** Quorate may have reset its replication, changed its semi-sync settings and made it writable. */
+        CANDIDATE,
+        /** The old primary of a takeover. */
+        PRIMARY
+    }
+
+    public record Threads(boolean io, boolean sql) {
+        public static final Threads NONE = new Threads(/* io= */ false, /* sql= */ false);
+        public static final Threads BOTH = new Threads(/* io= */ true, /* sql= */ true);
+
+        public static Threads startedIn(ReplicationChannel channel) {
+            return new Threads(channel.ioThread() != ThreadState.STOPPED, channel.sqlThread() != ThreadState.STOPPED);
+        }
+
+        public Threads union(Threads other) {
+            return new Threads(io || other.io, sql || other.sql);
+        }
+    }
+
+    public record Channel(String name, ReplicationChannel.Positioning positioning) {
+        public static Channel of(ReplicationChannel channel) {
+            return new Channel(channel.name(), channel.gtidMode());
+        }
+    }
+
+    /** @param serverId as in {@link ServerIdentity#id} */
+    public record Previous(String serverId, boolean isSemiSyncSource, Optional<SemiSyncSettings> semiSync) {}
+
+    public ServerIntent {
+        interimSources = Collections.unmodifiableSortedSet(new TreeSet<>(interimSources));
+    }
+
+    /** The intent that the server stays as it is, with these threads running. */
+    public static ServerIntent of(String recoveryUid, RecoveryKind kind, Instance server, Threads threads) {
+        Optional<InstanceKey> source = server.channel().map(ReplicationChannel::source);
+        Previous previous = new Previous(
+                ServerIdentity.of(server).id(),
+                server.semiSync().sourceEnabled(),
+                Optional.of(server.semiSync()).filter(SemiSync::isAvailable).map(SemiSyncSettings::of));
+        return new ServerIntent(
+                recoveryUid,
+                kind,
+                Role.REPLICA,
+                source,
+                source,
+                new TreeSet<>(),
+                threads,
+                server.channel().map(Channel::of),
+                Optional.of(previous));
+    }
+
+    /** As {@link #of}, for a server of which only the source is known. */
+    public static ServerIntent derived(
+            String recoveryUid, RecoveryKind kind, Optional<InstanceKey> source, Threads threads) {
+        return new ServerIntent(
+                recoveryUid,
+                kind,
+                Role.REPLICA,
+                source,
+                source,
+                new TreeSet<>(),
+                threads,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Whether the server should return to the source that it had. */
+    public boolean isRollback() {
+        return wantedSource.equals(previousSource);
+    }
+
+    public boolean isOfFailover() {
+        return kind.replacesPrimary() && kind != RecoveryKind.TAKEOVER;
+    }
+
+    /** Every source that Quorate has found on the server, or may have given it. */
+    public SortedSet<InstanceKey> knownSources() {
+        SortedSet<InstanceKey> sources = new TreeSet<>(interimSources);
+        previousSource.ifPresent(sources::add);
+        wantedSource.ifPresent(sources::add);
+        return sources;
+    }
+
+    /** Adds what an earlier recovery has left unfinished on the same server. */
+    public ServerIntent continuing(ServerIntent earlier) {
+        if (previousSource.filter(earlier.knownSources()::contains).isEmpty()) {
+            return this;
+        }
+        ServerIntent base = earlier.isRollback()
+                ? earlier.ownedBy(recoveryUid, kind)
+                : withWantedSource(earlier.wantedSource.or(() -> wantedSource));
+        return base.withThreads(threads.union(earlier.threads)).withInterimSources(earlier.knownSources());
+    }
+
+    public ServerIntent ownedBy(String uid, RecoveryKind newKind) {
+        return new ServerIntent(
+                uid, newKind, role, previousSource, wantedSource, interimSources, threads, channel, previous);
+    }
+
+    public ServerIntent withRole(Role newRole) {
+        return new ServerIntent(
+                recoveryUid, kind, newRole, previousSource, wantedSource, interimSources, threads, channel, previous);
+    }
+
+    /** The source that was wanted so far becomes an interim source. */
+    public ServerIntent withWantedSource(Optional<InstanceKey> source) {
+        return source.equals(wantedSource)
+                ? this
+                : new ServerIntent(
+                        recoveryUid, kind, role, previousSource, source, knownSources(), threads, channel, previous);
+    }
+
+    public ServerIntent withInterimSources(Collection<InstanceKey> added) {
+        SortedSet<InstanceKey> sources = new TreeSet<>(interimSources);
+        sources.addAll(added);
+        return new ServerIntent(
+                recoveryUid, kind, role, previousSource, wantedSource, sources, threads, channel, previous);
+    }
+
+    public ServerIntent withThreads(Threads newThreads) {
+        return new ServerIntent(
+                recoveryUid, kind, role, previousSource, wantedSource, interimSources, newThreads, channel, previous);
+    }
+
+    public ServerIntent withChannel(Optional<Channel> newChannel) {
+        return new ServerIntent(
+                recoveryUid, kind, role, previousSource, wantedSource, interimSources, threads, newChannel, previous);
+    }
+}
