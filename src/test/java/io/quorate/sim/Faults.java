@@ -419,6 +419,7 @@ public final class Faults {
     /** Drops the faults that wait for a step or a statement, and lets slow replicas apply their backlog. */
     void cancelPendingFaults() {
         slowAppliers.forEach(server -> server.setApplyTime(SimServer.APPLY_TIME));
+        simulation.nodeNames().forEach(node -> simulation.node(node).log().loseNextOutcome(null));
         stepTriggers.clear();
         statementTriggers.clear();
     }

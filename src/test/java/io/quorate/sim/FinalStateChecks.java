@@ -12,7 +12,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
-import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -121,8 +120,7 @@ final class FinalStateChecks {
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
-                    && !cluster.isTamperedWith()
-                    && !lacksReplicationAccount(server)) {
+                    && !cluster.isTamperedWith()) {
                 return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
@@ -133,17 +131,6 @@ final class FinalStateChecks {
                         .isPresent())
                 .findFirst()
                 .map(lock -> lock.key() + " still has a maintenance lock");
-    }
-
-    /**
-     * Whether the replica has no replication account. This happens, and is reported, when a takeover cannot copy
-     * the account to the old primary.
-     */
-    private static boolean lacksReplicationAccount(SimServer server) {
-        return server.instance()
-                .channel()
-                .filter(channel -> channel.user().isEmpty())
-                .isPresent();
     }
 
     private Optional<String> findWrongPrimaryCount() {
@@ -172,10 +159,6 @@ final class FinalStateChecks {
         return viewsOf(leader).stream()
                 .map(leader::readiness)
                 .filter(readiness -> readiness.state() == Readiness.State.READY)
-                // On MariaDB, only an attempt shows that an errant transaction keeps a candidate from catching up.
-                .filter(readiness -> cluster.servers().stream()
-                        .noneMatch(server -> server.flavor() == Flavor.MARIADB
-                                && simulation.faults().hasErrantTransactions(server)))
                 .findFirst()
                 .map(readiness -> "no server is writable, but the readiness check reports: " + readiness.description());
     }
@@ -237,7 +220,6 @@ final class FinalStateChecks {
                     || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
                     || tagsOf(server).containsKey(PendingCopy.TAG)
-                    || isLeftByFailedFailover(server)
                     || isReportedByRecovery(server)) {
                 continue;
             }
@@ -286,20 +268,6 @@ final class FinalStateChecks {
                 && simulation.servers().stream().anyMatch(SimServer::isUnableToCommit);
     }
 
-    /** {@code RecoverNonWriteableMaster} can open the candidate of a failover that failed, and repoints no replica. */
-    private boolean isLeftByFailedFailover(SimServer replica) {
-        return cluster.recoveries().stream()
-                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
-                        && replica.source()
-                                .equals(Optional.of(recovery.failure().key())))
-                .reduce((earlier, later) -> later)
-                .filter(failover -> failover.successor().isEmpty())
-                .flatMap(RecoveryRecord::intent)
-                .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                .filter(candidate -> simulation.network().server(candidate).isWritable())
-                .isPresent();
-    }
-
     /** A failed candidate may have no source, although it has never been the primary. */
     private boolean isFailedCandidate(SimServer server) {
         return isReportedByRecovery(server)
@@ -315,21 +283,12 @@ final class FinalStateChecks {
                         .of(server.key())
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
-                || isInIntentOfAbandonedRecovery(server)
                 || cluster.recoveries().stream()
                         .flatMap(recovery -> recovery.result().stream())
                         .anyMatch(result -> result.lostReplicas().contains(server.key())
                                 || result.errors().stream()
                                         .anyMatch(error ->
                                                 error.contains(server.key().toString())));
-    }
-
-    /** The record of a recovery that no leader has finished lists the replicas that it may have stopped. */
-    private boolean isInIntentOfAbandonedRecovery(SimServer server) {
-        return simulation.hasCovered(Coverage.ABANDONED_RECOVERY)
-                && cluster.recoveries().stream()
-                        .flatMap(recovery -> recovery.intent().stream())
-                        .anyMatch(intent -> intent.stoppedReplicas().contains(server.key()));
     }
 
     private Optional<String> findWrongRoute() {

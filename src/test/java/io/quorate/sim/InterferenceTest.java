@@ -220,7 +220,9 @@ class InterferenceTest {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
             sim.commit(new MetadataChange.PutTag(
-                    sim.key("db3"), ReconnectIntent.TAG, new ReconnectIntent(sim.key("db1"), 60).text()));
+                    sim.key("db3"),
+                    ReconnectIntent.TAG,
+                    new ReconnectIntent(sim.key("db1"), 60, /* wasSqlThreadStopped= */ false).text()));
             sim.server("db3").stopReplication(ReplicationThreads.IO);
             sim.clock().after(Duration.ofMillis(300), () -> {
                 if (sim.server("db3").source().equals(Optional.of(sim.key("db1")))) {

@@ -93,11 +93,6 @@ final class WholeCheck {
         return hasRestarted
                 && (!checked.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
                         || faults.hasLostData(primary)
-                        || checked.servers().stream()
-                                .allMatch(server -> server == primary
-                                        || needsPersonToAttach(server, primary)
-                                        || (follows(server, primary)
-                                                && !cluster.replicas().contains(server)))
                         || cluster.findings()
                                 .anyMatch(finding -> finding.is(FindingCode.FAILOVER_OFF)
                                         || finding.is(FindingCode.RECOVERY_UNACKNOWLEDGED)));

@@ -95,10 +95,11 @@ class LostCandidateTest {
      */
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aResumedFailoverChecksTheCandidateThatThePreviousLeaderReset(Flavor flavor) {
+    void aResumedFailoverKeepsTheRowsOfTheCandidateThatThePreviousLeaderReset(Flavor flavor) {
         Simulation.run(sim -> {
             sim.network().hideSessions();
             SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.setPromotionRule("below", PromotionRule.MUST_NOT);
             sim.faults().onStatement(statementOn("best", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
                     .beforeStatement(
@@ -106,7 +107,8 @@ class LostCandidateTest {
                             () -> sim.faults().crashLeader(SECOND));
             cluster.killPrimaryWithLaggingReplicas("other");
 
-            assertLossIsReported(sim, sim.awaitRecovery());
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("other"));
+            assertThat(sim.server("other").rows()).isEqualTo(sim.server("best").rows());
         });
     }
 
@@ -166,7 +168,7 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void anAbortedFailoverNamesTheReplicasBelowTheLostCandidate(Flavor flavor) {
+    void aReplicaOfTheOnlyCandidateReplacesThatCandidate(Flavor flavor) {
         Simulation.run(sim -> {
             start(sim, flavor, "best");
             sim.faults()
@@ -176,9 +178,7 @@ class LostCandidateTest {
             sim.faults().onStatement(statementOn("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");
 
-            RecoveryRecord recovery = sim.awaitRecovery();
-            assertThat(recovery.successor()).isEmpty();
-            assertThat(recovery.result().orElseThrow().errors()).anyMatch(error -> error.contains("below:3306"));
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("below"));
         });
     }
 

@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.executor.LeaderLease;
@@ -162,6 +163,7 @@ final class ReplicaReconnect {
                             .filter(currentChannel ->
                                     (isStopPending || currentChannel.ioThread() == ThreadState.STOPPED)
                                             && (currentChannel.sqlThread().isRunning()
+                                                    || interruptedIntent.get().wasSqlThreadStopped()
                                                     || currentChannel.sqlError().isPresent()))
                             .isPresent();
             if (!isUnfinished) {
@@ -192,7 +194,10 @@ final class ReplicaReconnect {
             replica().requireRestartable(channel.name());
         }
         if (!isUnfinished
-                && !storeIntent(new ReconnectIntent(source(), replica().netTimeout()))) {
+                && !storeIntent(new ReconnectIntent(
+                        source(),
+                        replica().netTimeout(),
+                        channelBefore.get().isOnlySqlThreadStopped() && log.supports(Formats.V7)))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (!isUnfinished && !log.leadership().isLeader()) {

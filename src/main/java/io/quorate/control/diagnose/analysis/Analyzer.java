@@ -90,6 +90,7 @@ public final class Analyzer {
     private static boolean needsDiagnosis(Facts facts) {
         return !facts.isReachable()
                 || facts.replicaCounts().count() > 0
+                || (facts.wasWritableBeforeRestart() && facts.isMeantToBeWritable())
                 || facts.isFailingToConnect()
                 || facts.isOutOfConnections()
                 || facts.isWritableReplica()

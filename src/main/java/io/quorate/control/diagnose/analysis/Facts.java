@@ -408,8 +408,12 @@ public final class Facts {
     /** Whether the policy treats it as a failure if this primary is read-only. */
     boolean isMeantToBeWritable() {
         return settings().recoversReadOnlyPrimary()
-                || (settings().confirmation().durability().reopensPrimary()
-                        && member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG));
+                || (settings().confirmation().durability().reopensPrimary() && wasWritableBeforeRestart());
+    }
+
+    /** Without a running replica, nothing else tells a primary from a spare or detached server. */
+    boolean wasWritableBeforeRestart() {
+        return member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG);
     }
 
     /** Describes each setting (semi-sync, event scheduler) that this primary lost when it restarted. */

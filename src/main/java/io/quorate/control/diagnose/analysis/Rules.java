@@ -205,12 +205,14 @@ final class Rules {
                                         .map(wait -> "; " + wait.describeHolders())
                                         .orElse("")),
                 rule(NO_WRITABLE_PRIMARY)
+                        .precedes(PRIMARY_SINGLE_REPLICA_NOT_REPLICATING, ALL_PRIMARY_REPLICAS_NOT_REPLICATING)
                         .precedes(PRIMARY_CANNOT_WRITE)
                         .precedes(lowerPriorityCodes)
                         .when(primary(f -> f.isMeantToBeWritable()
                                 && f.isReachable()
                                 && f.isReadOnly()
-                                && anyReplicaReplicating(f)))
+                                && (anyReplicaReplicating(f)
+                                        || (f.wasWritableBeforeRestart() && allReplicasReachable(f)))))
                         .describe("The primary is read-only"),
                 rule(PRIMARY_ROLE_NOT_RESTORED)
                         .precedes(lowerPriorityCodes)

@@ -18,6 +18,7 @@ import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.ClusterIntent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -218,7 +220,7 @@ public final class LastKnownTopology {
     }
 
     /**
-     * Remembers that the primary of a lossless cluster was writable until it restarted, which tells its {@code read_only}
+     * Remembers that a primary was writable until it restarted, which tells its {@code read_only}
      * from an operator's.
      *
      * @return whether the record must stay as it is until the tag is committed
@@ -232,6 +234,7 @@ public final class LastKnownTopology {
         Instance server = observation.instance().orElseThrow();
         boolean isSamePrimary = !server.isReplica()
                 && storedRecord.identity().matches(server)
+                && isOnlyPrimary(key)
                 && !log.state().recoveries().serverStatuses().isFenced(key);
         if (isTagged) {
             if (!isSamePrimary || !server.isReadOnly()) {
@@ -241,14 +244,54 @@ public final class LastKnownTopology {
         }
         boolean wasWritable = isSamePrimary
                 && server.isReadOnly()
-                && !storedRecord.profile().isReadOnly()
-                && storedRecord.profile().channels().isEmpty()
-                && hasTag(key, Acknowledgers.TAG)
-                && Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt());
+                && writableAt(storedRecord)
+                        .filter(time -> Restarts.mayHaveStartedAfter(observation, time))
+                        .isPresent();
         if (wasWritable) {
             log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, ""));
         }
         return wasWritable;
+    }
+
+    /** Whether the server is its cluster's recorded primary, and no other member has been promoted by hand. */
+    private boolean isOnlyPrimary(InstanceKey key) {
+        ReplicatedState state = log.state();
+        return state.clusters()
+                .findByName(key.toString())
+                .filter(cluster -> cluster.members().stream()
+                        .filter(member -> !member.equals(key)
+                                && state.recoveries()
+                                        .serverStatuses()
+                                        .of(member)
+                                        .filter(ServerStatus::isUnresolved)
+                                        .isEmpty())
+                        .flatMap(member ->
+                                Stream.ofNullable(state.fleet().lastKnown().get(member)))
+                        .noneMatch(LastKnownTopology::isWritablePrimary))
+                .isPresent();
+    }
+
+    private static boolean isWritablePrimary(LastKnownServer stored) {
+        return !stored.profile().isReadOnly() && stored.profile().channels().isEmpty();
+    }
+
+    /** When the server was a writable primary. The record of one that failed just after its promotion still shows a replica. */
+    private Optional<Instant> writableAt(LastKnownServer stored) {
+        if (isWritablePrimary(stored)) {
+            return Optional.of(stored.seenAt());
+        }
+        ReplicatedState state = log.state();
+        return state.clusterIntents()
+                .ofPrimary(stored.key())
+                .flatMap(ClusterIntent::required)
+                .flatMap(required -> state.recoveries().recovery(required.recoveryUid()))
+                .filter(promotion -> !promotion.failure().key().equals(stored.key())
+                        && (!stored.profile().channels().isEmpty()
+                                || promotion
+                                        .ended()
+                                        .filter(stored.seenAt()::isAfter)
+                                        .isEmpty()))
+                .map(RecoveryRecord::startedAt);
     }
 
     private boolean hasTag(InstanceKey server, String name) {

@@ -293,7 +293,9 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return () -> {
             ServerConnections.Account account = connections.accountOf(step.accountSource(), step.accountChannel());
             ChannelSettings.Writer channelSettings = connection.channelSettings();
-            channelSettings.copyOptions(step.channel(), account.options());
+            if (step.copiesOptions()) {
+                channelSettings.copyOptions(step.channel(), account.options());
+            }
             if (account.credentials().isPresent()) {
                 channelSettings.setCredentials(
                         step.channel(), account.credentials().get());

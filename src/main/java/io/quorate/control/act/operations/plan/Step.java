@@ -417,9 +417,16 @@ public sealed interface Step
      * channel.
      *
      * @param accountChannel the channel to copy from
+     * @param copiesOptions whether to create the channel with its options. Otherwise MySQL stores the account without listing a channel
      */
-    record CopyAccount(InstanceKey key, String channel, InstanceKey accountSource, String accountChannel)
+    record CopyAccount(
+            InstanceKey key, String channel, InstanceKey accountSource, String accountChannel, boolean copiesOptions)
             implements Step {
+
+        public CopyAccount(InstanceKey key, String channel, InstanceKey accountSource, String accountChannel) {
+            this(key, channel, accountSource, accountChannel, /* copiesOptions= */ true);
+        }
+
         @Override
         public String describe() {
             return "copy the replication account of " + accountSource + channelSuffix(channel);

@@ -189,8 +189,8 @@ public record ReplicaRepair(
                                 .refusal());
             case STOPPED ->
                 stopped.lastingSqlError()
-                        .or(stopped::lastingIoError)
                         .map(ReplicaRepair::lasting)
+                        .or(() -> checkIoError(topology, replica))
                         .or(() -> stopped.isIoStopped() || discardsRelayLogs
                                 ? checkSource(topology, member)
                                 : Optional.empty())
@@ -198,6 +198,23 @@ public record ReplicaRepair(
                                 ? checkRefetch(topology, replica, workingPrimary)
                                 : checkRelayLogsOnMariaDb(topology, replica, workingPrimary));
         };
+    }
+
+    /** MariaDB rejects a replica that is ahead of its source. An intermediate source fetches again what it has lost in a restart. */
+    private Optional<Refusal> checkIoError(Topology topology, Instance replica) {
+        StoppedThreads stopped = StoppedThreads.of(replica);
+        Instance intermediate = topology.member(source)
+                .flatMap(Member::instance)
+                .filter(Instance::isReplica)
+                .orElse(null);
+        if (intermediate == null
+                || !stopped.isPositionRejected()
+                || !replica.usesMariaDbGtid()
+                || replica.gtid().hasErrant()) {
+            return stopped.lastingIoError().map(ReplicaRepair::lasting);
+        }
+        return retrievedButMissingOn(intermediate, replica)
+                .flatMap(missing -> waitBecause("its source " + source + " has not caught up with it"));
     }
 
     /** A replica skips the transactions to which a restarted source has given GTIDs that the replica already has. */

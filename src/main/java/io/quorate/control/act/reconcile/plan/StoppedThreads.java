@@ -85,6 +85,11 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
                 : Optional.empty();
     }
 
+    boolean isPositionRejected() {
+        return isIoStopped()
+                && POSITION_REJECTED_ERRORS.contains(channel.ioError().number());
+    }
+
     /** Why the I/O thread would stop again with the same source; empty if it runs or may be restarted. */
     Optional<String> lastingIoError() {
         ReplicationError error = channel.ioError();

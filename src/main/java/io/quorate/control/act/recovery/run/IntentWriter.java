@@ -99,7 +99,9 @@ public final class IntentWriter {
 
     /** Records the state of a server that this recovery has not changed yet. An inherited entry stays. */
     public void add(Instance server, ServerIntent.Threads threads) {
-        if (!inherited.contains(server.key())) {
+        if (!inherited.contains(server.key())
+                && !(context.mayHaveChanged(server.key())
+                        && intent.server(server.key()).isPresent())) {
             ServerIntent entry = ServerIntent.of(request.uid(), kind, server, threads);
             intent = intent.with(
                     server.key(),
@@ -151,10 +153,7 @@ public final class IntentWriter {
     /** Proposes the intent, with the candidate whose promotion is about to begin. */
     public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey candidate) {
         update(candidate, entry -> entry.withRole(ServerIntent.Role.CANDIDATE));
-        intent.servers()
-                .keySet()
-                .forEach(key -> update(
-                        key, entry -> key.equals(candidate) ? entry : entry.withInterimSources(List.of(candidate))));
+
         propose(new RecoveryIntent(withInherited(stoppedReplicas), Optional.of(candidate)));
     }
 

@@ -80,7 +80,7 @@ final class Attachment {
                 List.of(new Step.StopReplication(key, channel.get().name(), Step.Threads.BOTH)));
         if (!hasAccount(server)
                 && target.filter(instance -> !instance.isReplica()).isEmpty()) {
-            copyAccount(channel.get()).ifPresent(steps::add);
+            accountStep(channel.get()).ifPresent(steps::add);
         }
         steps.addAll(changeSource(channel.get()));
         steps.addAll(demotionSteps(target));
@@ -117,13 +117,12 @@ final class Attachment {
                 || input.others().probe(wanted).isPresent()) {
             return rejoin();
         }
-        Optional<Step> account = copyAccount(channel.get());
-        if (account.isEmpty() && !server.replicationCredentialsAvailable()) {
+        Optional<Step> account = accountStep(channel.get());
+        if (account.isEmpty()) {
             return new Wait("no replication account is known; set ReplicationUser and ReplicationPassword");
         }
         List<Step> steps = new ArrayList<>(new CandidateSettings(input).restoreSteps());
-        steps.add(account.orElseGet(
-                () -> new ChannelStep.RenewAccount(key, channel.get().name(), false)));
+        steps.add(account.get());
         steps.addAll(changeSource(channel.get()));
         return new ThreadStart(input).after(steps, channel.get().name(), wanted);
     }
@@ -166,18 +165,28 @@ final class Attachment {
                 : List.of(change);
     }
 
-    private Optional<Step> copyAccount(ServerIntent.Channel channel) {
+    private Optional<Step> accountStep(ServerIntent.Channel channel) {
         return Stream.concat(input.others().formerReplicas().stream(), server.replicas().stream())
                 .filter(other -> !other.equals(key))
                 .flatMap(other -> input.others().probe(other).stream())
                 .filter(other -> other.replicationCredentialsAvailable()
                         && other.channel().isPresent())
                 .findFirst()
-                .map(other -> new Step.CopyAccount(
+                .<Step>map(other -> new Step.CopyAccount(
                         key,
                         channel.name(),
                         other.key(),
-                        other.channel().orElseThrow().name()));
+                        other.channel().orElseThrow().name()))
+                .or(() -> Optional.of(new ChannelStep.RenewAccount(key, channel.name(), lacksTls()))
+                        .filter(step -> server.replicationCredentialsAvailable()));
+    }
+
+    /** A new MariaDB channel requires TLS. The source does not answer, and is taken to be configured like this server. */
+    private boolean lacksTls() {
+        return server.settings()
+                .value("have_ssl")
+                .filter(value -> !value.equals("YES"))
+                .isPresent();
     }
 
     static boolean hasAccount(Instance server) {

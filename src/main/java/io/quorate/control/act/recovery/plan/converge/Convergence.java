@@ -76,15 +76,21 @@ public final class Convergence {
         return keepsSource(channel) ? new ThreadStart(input).next() : new SourceMove(input).next();
     }
 
-    /** A derived entry lists every former sibling, and an operator who moves a replica also starts it. */
     private boolean isOwnSource(ReplicationChannel channel) {
-        Optional<InstanceKey> source = Optional.of(channel.source());
-        return source.equals(entry.previousSource())
-                || source.equals(entry.wantedSource())
-                || (entry.interimSources().contains(channel.source())
-                        && (entry.previous().isPresent()
-                                || input.isInRecovery()
-                                || channel.ioThread() == ThreadState.STOPPED));
+        InstanceKey source = channel.source();
+        if (entry.previousSource().equals(Optional.of(source))
+                || source.equals(input.wantedSource())
+                || (entry.interimSources().contains(source) && entry.previous().isPresent())) {
+            return true;
+        }
+        // A derived entry lists every former sibling, and replicas are repointed before a promotion is committed.
+        boolean mayBeOwn = entry.interimSources().contains(source)
+                || input.intent()
+                        .server(source)
+                        .filter(other -> other.role() == Role.CANDIDATE)
+                        .isPresent();
+        // An operator who moves a replica also starts it.
+        return mayBeOwn && (input.isInRecovery() || channel.ioThread() == ThreadState.STOPPED);
     }
 
     /** A replica that went back would let the old primary commit beside the new one. */

@@ -9,6 +9,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ReplicationGap;
+import io.quorate.model.SettingRule;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -227,6 +228,23 @@ record Candidate(
 
     boolean hasErrantTransactions() {
         return errant.isPresent() && !errant.get().isEmpty();
+    }
+
+    /** With {@code gtid_strict_mode}, MariaDB rejects the primary's next transaction in a domain that ends in an errant one. */
+    boolean rejectsTransactionsOf(Candidate donor) {
+        return errant.orElse(null) instanceof MariaDbGtidSet errantGtids
+                && instance.settings()
+                        .value(SettingRule.GTID_STRICT_MODE.variable())
+                        .filter(SettingRule.GTID_STRICT_MODE::accepts)
+                        .isPresent()
+                && receivedGtidsWithoutErrant()
+                                .flatMap(own -> donor.copyableGtids().map(copyable -> copyable.subtract(own)))
+                                .orElse(null)
+                        instanceof MariaDbGtidSet missing
+                && executed.orElse(null) instanceof MariaDbGtidSet position
+                && errantGtids.lastGtids().stream()
+                        .anyMatch(gtid -> missing.domainIds().contains(gtid.domain())
+                                && position.last(gtid.domain()).equals(Optional.of(gtid)));
     }
 
     /** Whether {@link #progressWithoutErrant()} is free of errant transactions. */

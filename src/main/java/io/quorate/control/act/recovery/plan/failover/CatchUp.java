@@ -106,6 +106,7 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                                 reason -> toleratesFilters && reason.condition().isFilter())
                 && (!donor.hasErrantTransactions() || mayCopyErrantTransactions(donor, policy))
                 && policy.compatibility().canReplicateFrom(candidate.instance(), donor.instance())
+                && !candidate.rejectsTransactionsOf(donor)
                 && PositioningMethod.forCatchUp(candidate, donor, policy).isPresent();
     }
 

@@ -1,9 +1,6 @@
 package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -17,7 +14,6 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +56,7 @@ public final class CompletionPlanner {
      *
      * @param successor the current state of the promoted server
      * @param measurement the positions of the remaining replicas
-     * @param repointedReplicas replicas that are already repointed to the successor; the plan starts those that are
-     *     stopped
+     * @param repointedReplicas replicas that are already repointed to the successor
      * @param storedRecord the record that the interrupted failover has stored for the successor
      */
     public RecoveryPlan plan(
@@ -105,8 +100,7 @@ public final class CompletionPlanner {
                         ? steps.inheritSemiSync(successor, repointPlan.moves())
                                 .then(steps.makeWritable(successor.key()))
                         : Plan.EMPTY,
-                planToStartRepointedReplicas(successor.key(), repointedReplicas, roles)
-                        .then(steps.repoint(successor, repointPlan.moves())),
+                steps.repoint(successor, repointPlan.moves()),
                 policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,
                 repointPlan.lostReplicas(),
                 List.of(),
@@ -121,7 +115,7 @@ public final class CompletionPlanner {
                 Optional.empty());
     }
 
-    /** The repointed replicas that acknowledge already, or that this plan starts. */
+    /** The repointed replicas that acknowledge already, or that the failover will start. */
     private static List<Member> possibleAcknowledgers(InstanceKey successor, List<Instance> repointedReplicas) {
         return repointedReplicas.stream()
                 .filter(replica -> replica.channel()
@@ -146,28 +140,5 @@ public final class CompletionPlanner {
                 .removeIf(replicaPosition -> replicaPosition.channels().stream()
                         .anyMatch(channel -> channel.source().equals(successor)));
         return remainingPositions;
-    }
-
-    private Plan planToStartRepointedReplicas(
-            InstanceKey successor, List<Instance> repointedReplicas, Optional<SemiSyncRoles> roles) {
-        List<ServerSteps> serverSteps = new ArrayList<>();
-        for (Instance replica : repointedReplicas) {
-            replica.channel()
-                    .filter(channel -> channel.source().equals(successor)
-                            && !channel.ioThread().isRunning())
-                    .ifPresent(channel -> serverSteps.add(start(replica, channel.name(), roles)));
-        }
-        return serverSteps.isEmpty()
-                ? Plan.EMPTY
-                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", serverSteps));
-    }
-
-    private ServerSteps start(Instance replica, String channel, Optional<SemiSyncRoles> roles) {
-        List<Step> steps = new ArrayList<>();
-        roles.flatMap(assigned -> assigned.replicaStep(replica)).ifPresent(steps::add);
-        steps.add(Step.StartReplication.withShortNetTimeout(replica.key(), channel));
-        steps.add(new Step.AwaitReplicating(
-                replica.key(), channel, policy.lostServers().repointTimeout()));
-        return new ServerSteps(replica.key(), ServerSteps.FailurePolicy.MARK_LOST, steps);
     }
 }

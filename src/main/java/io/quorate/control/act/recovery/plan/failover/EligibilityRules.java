@@ -74,6 +74,11 @@ final class EligibilityRules {
         List<Objection> objections = objectionsKnownInAdvance(candidate);
         addBacklogObjection(candidate, objections);
         addAcknowledgerObjection(candidate, objections);
+        if (replicas.stream().anyMatch(candidate::rejectsTransactionsOf)) {
+            objections.add(
+                    Objection.overridable(
+                            "its errant transactions conflict with those that it lacks, so naming it as the successor gives those up"));
+        }
         if (candidate.gap().isEmpty() && lacksSelfWrittenTransactions(candidate)) {
             objections.add(new Objection(
                     "it lacks transactions that it wrote itself, and would skip them in a catch-up unless its server_id has changed",

@@ -84,8 +84,9 @@ final class SiblingMoves {
         Optional<Step> roleChange = sibling.instance()
                 .flatMap(replica -> roles.filter(assigned -> assigned.changesRoleOf(replica))
                         .flatMap(assigned -> assigned.replicaStep(replica)));
-        boolean movesAfterSwitch =
-                isByGtid && changesOnlySibling && (isNeededForSemiSync(sibling) || roleChange.isPresent());
+        boolean movesAfterSwitch = isByGtid
+                && changesOnlySibling
+                && (isNeededForSemiSync(sibling) || roleChange.isPresent() || isErrant(sibling));
         if (movesAfterSwitch) {
             withFirstStep(roleChange, stepsPerServer).forEach(steps -> stepsAfterSwitch.add(afterSwitch(steps)));
         } else if (isByGtid && changesOnlySibling) {
@@ -103,13 +104,12 @@ final class SiblingMoves {
 
     /**
      * Waits until the target has what the replica has. If the primary fails now, its failover copies transactions only from direct
-     * replicas. The target will never get errant transactions, so a replica with those moves at once.
+     * replicas.
      */
     private ServerSteps beforeSwitch(Member sibling, ServerSteps move) {
         if (move.steps().stream().anyMatch(Step.AwaitSourceCatchUp.class::isInstance)
                 || sibling.instance()
-                        .filter(replica -> replica.gtid().supportsOracleGtid()
-                                && !replica.gtid().hasErrant())
+                        .filter(replica -> replica.gtid().supportsOracleGtid())
                         .isEmpty()) {
             return move;
         }
@@ -125,6 +125,14 @@ final class SiblingMoves {
             steps.add(step);
         }
         return new ServerSteps(move.key(), move.failurePolicy(), steps, move.rollback());
+    }
+
+    /** The target never gets errant transactions, so such a replica could not wait for it before the switch. */
+    private static boolean isErrant(Member sibling) {
+        return sibling.instance()
+                .filter(replica ->
+                        replica.gtid().supportsOracleGtid() && replica.gtid().hasErrant())
+                .isPresent();
     }
 
     private static List<ServerSteps> withFirstStep(Optional<Step> step, List<ServerSteps> move) {
@@ -204,7 +212,12 @@ final class SiblingMoves {
         return stepsAfterSwitch.isEmpty()
                 ? Plan.EMPTY
                 : stage(
-                        "Place the semi-sync replicas of " + pair.primary().key() + " below "
+                        (stepsAfterSwitch.stream()
+                                                .flatMap(steps -> planContext.member(steps.key()).stream())
+                                                .anyMatch(SiblingMoves::isErrant)
+                                        ? "Place the remaining replicas of "
+                                        : "Place the semi-sync replicas of ")
+                                + pair.primary().key() + " below "
                                 + pair.target().key(),
                         stepsAfterSwitch);
     }

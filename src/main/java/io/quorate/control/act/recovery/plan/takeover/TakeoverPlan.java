@@ -5,6 +5,7 @@ import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Prediction;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -137,6 +138,18 @@ public record TakeoverPlan(
                 .then(steps.resetTargetReplication());
     }
 
+    /** Copies the replication account before the switch if only the target has it, and could take it along when it fails. */
+    public Plan saveOnlyAccount() {
+        Instance primary = pair.oldPrimary();
+        return pausedReplicas.isEmpty()
+                        && primary.channels().isEmpty()
+                        && !primary.replicationCredentialsAvailable()
+                        && pair.newPrimary().replicationCredentialsAvailable()
+                        && pair.targetChannel().name().isEmpty()
+                ? steps.saveAccount()
+                : Plan.EMPTY;
+    }
+
     public Plan copyReplicationAccount() {
         return steps.copyReplicationAccount();
     }
@@ -153,7 +166,8 @@ public record TakeoverPlan(
 
     /** All steps in order, for a dry run. Positions that are known only later appear as descriptions. */
     public Plan preview() {
-        List<Plan> parts = new ArrayList<>(movesBeforeSwitch);
+        List<Plan> parts = new ArrayList<>(List.of(saveOnlyAccount()));
+        parts.addAll(movesBeforeSwitch);
         parts.add(events().disablePlan());
         parts.add(setPrimaryReadOnly(steps.maxWriteOutage()));
         parts.add(steps.previewCatchUp());

@@ -174,6 +174,18 @@ public final class TakeoverSteps {
                         new Step.CopyAccount(key, targetChannel.name(), target.key(), targetChannel.name()))));
     }
 
+    Plan saveAccount() {
+        return bestEffortPlan(
+                "Store the replication account on " + primary.key(),
+                primary.key(),
+                new Step.CopyAccount(
+                        primary.key(),
+                        targetChannel.name(),
+                        target.key(),
+                        targetChannel.name(),
+                        /* copiesOptions= */ false));
+    }
+
     /**
      * Resets the target's replication, which also deletes its stored replication account. A failure is only reported.
      */

@@ -21,6 +21,9 @@ import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -137,7 +140,9 @@ public final class SettingsAdjustment implements Procedure {
                 plan,
                 context.guard(),
                 WriteGate.requiring(() -> WriteRequirements.asProbed(probedTopology, primary)
-                        .withOtherWriters(context.fencedServers(), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
+                        .holding(requiredGtids(probedTopology))
+                        .withOtherWriters(context.fencedServers(), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)
+                        .withOtherWriters(departedMembers(probedTopology), WriteRequirements.Proof.READ_ONLY)));
         progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {
@@ -156,6 +161,37 @@ public final class SettingsAdjustment implements Procedure {
                         server.map(instance -> instance.binaryLog().coordinates())
                                 .orElse(BinlogCoordinates.NONE)),
                 Optional.empty());
+    }
+
+    /** If no replica follows the primary, an operator may have promoted a member that has left its topology. */
+    private List<InstanceKey> departedMembers(Topology topology) {
+        ReplicatedState state = context.services().log().state();
+        return state
+                .clusters()
+                .findByMember(primary)
+                .filter(cluster -> topology.replicasOf(primary).stream().noneMatch(Member::isReplicating))
+                .stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .filter(key ->
+                        topology.member(key).isEmpty() && state.fleet().known().contains(key))
+                .toList();
+    }
+
+    private Optional<GtidSet> requiredGtids(Topology probedTopology) {
+        Optional<GtidSet> stored = context.services()
+                .log()
+                .state()
+                .clusterIntents()
+                .ofPrimary(primary)
+                .flatMap(ClusterIntent::required)
+                .map(RequiredGtids::set);
+        return probedTopology
+                .member(primary)
+                .flatMap(Member::instance)
+                .flatMap(server -> server.gtid().executed())
+                .map(executed -> stored.filter(
+                                required -> !context.request().isForced() && !executed.contains(required))
+                        .orElse(executed));
     }
 
     private ProcedureResult unsuccessful(String reason) {

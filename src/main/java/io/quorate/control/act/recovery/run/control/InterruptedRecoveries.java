@@ -4,13 +4,16 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -186,12 +190,31 @@ public final class InterruptedRecoveries {
     }
 
     /**
-     * Marks the recovery as abandoned. Any problem that it left on the servers is then diagnosed like a new failure.
+     * Marks the recovery as abandoned. The reconciler then restores its replicas, and the writes that a takeover has stopped.
      */
     private void abandon(RecoveryRecord recovery, List<String> steps, Instant now) {
         AbandonRecovery change = Abandonment.of(recovery, now);
         LOG.warn("Recovery {} was interrupted and will not be resumed: {}", recovery.id(), change.reason());
+        if (recovery.isPlanned()
+                && recovery.intent().isPresent()
+                && !hasPendingUndo(recovery)
+                && !TakeoverEvidence.wasPrimaryReadOnly(recovery.failure())) {
+            RecoveryRecord first =
+                    log.state().recoveries().attemptsUpTo(recovery).get(0);
+            var unused = log.propose(new MetadataChange.PutTag(
+                    recovery.failure().key(),
+                    PendingUndo.TAG,
+                    new PendingUndo(first.id(), first.startedAt(), /* needsSemiSync= */ false).toTag()));
+        }
         proposeEnd(recovery, steps, change, now);
+    }
+
+    /** An earlier tag stays, so that its time limit does not begin again. */
+    private boolean hasPendingUndo(RecoveryRecord takeover) {
+        return Optional.ofNullable(
+                        log.state().metadata().tags().get(takeover.failure().key()))
+                .flatMap(PendingUndo::inTags)
+                .isPresent();
     }
 
     private void runOrSkipHooks(RecoveryRecord recovery, Instant now) {

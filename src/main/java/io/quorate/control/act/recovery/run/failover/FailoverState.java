@@ -126,6 +126,16 @@ final class FailoverState {
                 .forEach((key, position) -> position.blockage().ifPresent(cause -> blockedReplicas.put(key, cause)));
     }
 
+    /** Adds the replicas of the freeze that are still unchanged to the intent, and proposes it. */
+    void proposeStop(Freeze planned) {
+        planned.threads()
+                .forEach((key, threads) -> failure.topology()
+                        .member(key)
+                        .flatMap(Member::instance)
+                        .ifPresent(replica -> context.intent().add(replica, threads)));
+        context.intent().proposeStop(planned.stoppedReplicas());
+    }
+
     /** Adds the reason to the recovery's errors and to its timeline. */
     void recordError(String reason) {
         progress.addError(reason);

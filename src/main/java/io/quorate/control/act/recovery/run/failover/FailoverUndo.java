@@ -112,6 +112,7 @@ final class FailoverUndo {
     private RecoveryRecord.Result recordSuccessor(InstanceKey successor) {
         context.propose(new PromotionChanges(request, context.policy())
                 .forFailover(successor, Optional.empty(), context.services()));
+        state.progress.lostReplicas().remove(successor);
         return state.progress.failureResult(
                 successor, HookContexts.aliasOf(request.topology().member(successor)));
     }

@@ -95,8 +95,18 @@ final class LivePrimary {
         boolean cannotCommit = request.primaryCannotWrite();
         boolean refusesClients = request.primaryRefusesClients();
         mayBeReadOnly = true;
-        if (!cannotCommit && !refusesClients) {
-            recordIfWritable(failure);
+        Instant startedAt = context.tasks().instant();
+        boolean isForced = !cannotCommit && !refusesClients;
+        Member primary = failure.topology().member(failure.failed()).orElseThrow();
+        // An operator may have set the primary read-only just before forcing the failover.
+        Optional<Instance> probed = isForced ? context.probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
+        boolean wasWritable = isForced
+                && probed.or(primary::instance)
+                        .filter(server -> !server.isReadOnly())
+                        .isPresent();
+        boolean isReachable = probed.isPresent() || primary.isLastCheckValid();
+        if (wasWritable && isReachable) {
+            recordPendingUndo(failure, startedAt);
         }
         PlanReport report =
                 context.run(cannotCommit ? planner.setReadOnlyQuickly(failure) : planner.setReadOnly(failure));
@@ -106,6 +116,9 @@ final class LivePrimary {
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
             hasConfirmedReadOnly = true;
+            if (wasWritable && !isReachable) {
+                recordPendingUndo(failure, startedAt);
+            }
 
         } else if (cannotCommit) {
             stopWritesWithoutReadOnly(failure);
@@ -140,19 +153,9 @@ final class LivePrimary {
                         + steps.describeState()));
     }
 
-    /** Probes first, because an operator may have set the primary read-only just before forcing the failover. */
-    private void recordIfWritable(PrimaryFailure failure) throws FailoverAborted {
-        Instant now = context.tasks().instant();
-        boolean isWritable = failure.topology()
-                .member(failure.failed())
-                .filter(Member::isLastCheckValid)
-                .flatMap(member -> context.probe(member.key(), PROBE_TIMEOUT).or(member::instance))
-                .filter(server -> !server.isReadOnly())
-                .isPresent();
-        if (isWritable) {
-            FailoverAborted.throwIfInterrupted(
-                    new UndoStore(context).commit(failure.failed(), now, /* needsSemiSync= */ false));
-        }
+    private void recordPendingUndo(PrimaryFailure failure, Instant since) throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(
+                new UndoStore(context).commit(failure.failed(), since, /* needsSemiSync= */ false));
     }
 
     private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws FailoverAborted {
@@ -227,6 +230,11 @@ final class LivePrimary {
                                 .orElseThrow()
                                 .outcome()
                                 .reason() + "; check the servers, and run set-writeable");
+            }
+            if (!report.failures().isEmpty() && report.guardRejection().isEmpty()) {
+                new UndoStore(context)
+                        .commit(failure.failed(), context.firstAttemptAt(), /* needsSemiSync= */ false)
+                        .ifPresent(context::record);
             }
             return report.guardRejection();
         }

@@ -28,7 +28,6 @@ import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -150,8 +149,7 @@ public final class PrimaryFailover implements Procedure {
                 state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
         if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
-            addToIntent(expectedFreeze);
-            intentWriter.proposeStop(expectedFreeze.stoppedReplicas());
+            state.proposeStop(expectedFreeze);
         }
 
         Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
@@ -179,21 +177,11 @@ public final class PrimaryFailover implements Procedure {
             throw new FailoverAborted(
                     request.inheritedIntent().isEmpty() ? Undo.REPLICAS_ONLY : Undo.RESTORE_WRITES, refusal);
         }
-        addToIntent(state.freeze);
-        intentWriter.proposeStop(state.freeze.stoppedReplicas());
+        state.proposeStop(state.freeze);
         // Only the failures are kept: a position is not final until the freeze.
         Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());
         failures.putAll(measurement.failures());
         state.measurement = new Measurement(Map.of(), failures, Map.of(), Set.of());
-    }
-
-    private void addToIntent(Freeze freeze) {
-        freeze.threads()
-                .forEach((key, threads) -> state.failure
-                        .topology()
-                        .member(key)
-                        .flatMap(Member::instance)
-                        .ifPresent(replica -> intentWriter.add(replica, threads)));
     }
 
     /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
@@ -236,7 +224,8 @@ public final class PrimaryFailover implements Procedure {
             FailoverAborted.throwIfInterrupted(report.guardRejection());
             state.measurement =
                     state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
-        } while (oldPrimary.waitIfOnlyStalled(state.measurement));
+        } while (oldPrimary.waitIfOnlyStalled(state.measurement)
+                || new IndirectReplicas(context, planner, state).addToFreeze());
         state.measurement = AcknowledgerRecheck.run(context, state.failure, state.measurement);
     }
 
@@ -414,7 +403,7 @@ public final class PrimaryFailover implements Procedure {
         candidate.executedGtids = status.executed();
         candidate.lossDescription = unavailableTransactions
                 .describe(state.failure, state.measurement, position)
-                .or(() -> state.required.describeMissing(position));
+                .or(() -> state.required.describeMissing(position, state.measurement));
         if (candidate.lossDescription.isPresent()
                 && state.failure.designatedSuccessor().isEmpty()
                 && planner.needsOperatorForKnownLoss(state.failure)) {
@@ -459,6 +448,7 @@ public final class PrimaryFailover implements Procedure {
         CompletionStage<List<String>> unmeasuredServerCheck =
                 new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
         state.resetCandidates.remove(candidate.key());
+        new IndirectReplicas(context, planner, state).addToIntent(candidate.key());
         ProcedureResult repointResult = new Repointing(
                         context, planner, state.progress, state.failure, candidate.plan, state.measurement)
                 .run(candidate.executedGtids.filter(gtids -> candidate.restartLoss.isEmpty()));

@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
@@ -21,6 +22,7 @@ import io.quorate.control.act.recovery.run.Procedure.ProcedureResult;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -32,11 +34,11 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,8 +52,6 @@ import java.util.stream.Stream;
  * be repointed is detached.
  */
 final class Repointing {
-
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final Tasks tasks;
@@ -107,15 +107,17 @@ final class Repointing {
                 plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
         progress.addParticipants(moveOutcome.report());
         BinlogCoordinates binlogEnd = tasks.await(binlogEndRead);
-        Optional<String> interruption = moveOutcome.report().guardRejection();
+        PlanReport convergence = convergeUnplannedServers();
+        Optional<String> interruption = moveOutcome.report().guardRejection().or(convergence::guardRejection);
         if (interruption.isPresent()) {
             progress.addError("not all replicas were repointed: " + interruption.get());
             return new ProcedureResult(result(binlogEnd), interruption);
         }
 
-        CompletionStage<List<String>> commitProblems = startCommitCheck(moveOutcome);
+        CompletionStage<List<String>> commitProblems = startCommitCheck(
+                moveOutcome.report().then(convergence), moveOutcome.deferred().keySet());
         classifyUnmovedReplicas(moveOutcome);
-        context.request().inheritedIntent().ifPresent(this::markEarlierCandidatesLost);
+
         settle();
         recordOutcome();
         rememberPromotionPoint();
@@ -129,6 +131,24 @@ final class Repointing {
         }
         enableEvents();
         return new ProcedureResult(result(binlogEnd).withFailure(tasks.await(commitProblems)), interruption);
+    }
+
+    /** Covers what earlier attempts have left, such as a replica that was repointed and not started. */
+    private PlanReport convergeUnplannedServers() {
+        List<InstanceKey> servers = context.intent().unsettled().stream()
+                .filter(key -> !key.equals(successor)
+                        && !plan.repointing().servers().contains(key)
+                        && !progress.lostReplicas().containsKey(key))
+                .toList();
+        if (servers.isEmpty() || context.intent().awaitCommit().isPresent()) {
+            return new PlanReport(List.of(), Map.of());
+        }
+        RecoveryConvergence.Result result =
+                new RecoveryConvergence(context, context.guard(), failure.failed()::equals).run(servers);
+        progress.addParticipants(result.report());
+        pendingRetries.putAll(result.waiting());
+        result.givenUp().forEach(progress::addLostReplica);
+        return result.report();
     }
 
     /** Other moves may have to search the successor's binary log. */
@@ -205,14 +225,13 @@ final class Repointing {
      * Checks in the background that the successor can commit, and returns the problems found. Sends no query if
      * semi-sync is off and no lock blocked the successor before its promotion.
      */
-    private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.MoveOutcome moveOutcome) {
+    private CompletionStage<List<String>> startCommitCheck(PlanReport report, Set<InstanceKey> deferred) {
         if (!context.policy().promotion().appliesMySqlPromotion()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        boolean expectsReplicas = moveOutcome.report().servers().stream()
-                        .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
-                || moveOutcome.deferred().keySet().stream()
-                        .anyMatch(context.services().activity()::isMoving);
+        boolean expectsReplicas =
+                report.servers().stream().anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
+                        || deferred.stream().anyMatch(context.services().activity()::isMoving);
         CommitCheck check = new CommitCheck(context, successor);
         return tasks.fork(() -> {
             Optional<String> problem = check.describeBlockingLock(measurement);
@@ -264,23 +283,6 @@ final class Repointing {
                 }
             }
         }
-    }
-
-    /**
-     * A candidate that the interrupted recovery reset and then abandoned looks like the read-only primary of another
-     * cluster. Marking it as lost gives it a downtime, which keeps other recoveries from making it writable.
-     */
-    private void markEarlierCandidatesLost(RecoveryRecord.RecoveryIntent inheritedIntent) {
-        List<InstanceKey> replicasOutsideTopology = inheritedIntent.stoppedReplicas().stream()
-                .filter(key ->
-                        !key.equals(successor) && failure.topology().member(key).isEmpty())
-                .toList();
-        context.probeAll(replicasOutsideTopology, PROBE_TIMEOUT).forEach((key, server) -> {
-            if (server.channels().isEmpty()) {
-                progress.addLostReplica(key, "the interrupted recovery reset its replication and did not promote it");
-                server.replicas().forEach(replica -> reportReplicaOfLostServer(replica, key));
-            }
-        });
     }
 
     /** The servers that this failover has not read, or could not finish with, keep their entries in the intent. */

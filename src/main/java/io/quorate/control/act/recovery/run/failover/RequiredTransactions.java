@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.IntentWriter;
@@ -37,13 +38,12 @@ final class RequiredTransactions {
         intent.require(required.get());
     }
 
-    /** Describes what earlier recoveries have seen and the candidate lacks; empty if it has everything. */
-    Optional<String> describeMissing(ReplicaPosition candidate) {
-        return inherited
+    /** Describes what an earlier recovery or a failed replica had, and the candidate lacks; empty if it has everything. */
+    Optional<String> describeMissing(ReplicaPosition candidate, Measurement measurement) {
+        return (measurement.failures().isEmpty() ? inherited : required)
                 .flatMap(gtids -> candidate.executed().map(gtids::subtract))
                 .filter(missing -> !missing.isEmpty())
-                .map(missing ->
-                        candidate.key() + " cannot get transactions that an earlier recovery found in the cluster: "
-                                + missing.toLine());
+                .map(missing -> candidate.key() + " cannot get transactions that were in the cluster earlier: "
+                        + missing.toLine());
     }
 }

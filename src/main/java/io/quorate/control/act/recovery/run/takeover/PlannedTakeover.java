@@ -142,6 +142,7 @@ final class PlannedTakeover implements Procedure {
             awaitFormerLeaders();
             preloadReplicationAccount();
             storeIntent();
+            runner.run(plan.saveOnlyAccount());
             moveReplicasBelowTarget();
             recheckBeforeWriteOutage();
             disableEvents();
@@ -225,6 +226,8 @@ final class PlannedTakeover implements Procedure {
                                 plan.request().startsOldPrimary()
                                         ? ServerIntent.Threads.BOTH
                                         : ServerIntent.Threads.NONE));
+        plan.replicasMovedBeforeSwitch()
+                .forEach(key -> intent.update(key, entry -> entry.withInterimSources(List.of(plan.target()))));
         intent.proposePromotion(plan.pausedReplicas(), plan.target());
         abortIfInterrupted(intent.awaitCommit());
         abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));

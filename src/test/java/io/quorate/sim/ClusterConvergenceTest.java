@@ -1,0 +1,380 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RepairKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryKind;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever a recovery leaves unfinished is finished without a person, unless a person has changed the server. */
+class ClusterConvergenceTest {
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 6", "MYSQL, 7", "MARIADB, 6", "MARIADB, 7"})
+    void aReplicaThatMissedTheRollbackIsStartedByTheNextLeader(Flavor flavor, int format) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.raft().supportedFormat = format;
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> {
+                sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES);
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+                return true;
+            });
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            script.crashLeader();
+            sim.faults().endOutage("db3");
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeByHandOverrulesAnUnfinishedRollback(boolean isMoved) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> {
+                sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES);
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+                return true;
+            });
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            SimServer replica = sim.server("db3");
+            sim.faults().stopReplica("db3");
+            if (isMoved) {
+                replica.replicateFrom(sim.server("db2"));
+            } else {
+                replica.resetReplication();
+            }
+            Optional<InstanceKey> chosenSource = replica.source();
+            sim.faults().endOutage("db3");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(replica.source()).isEqualTo(chosenSource);
+            assertThat(sim.state().clusterIntents().unfinishedServers()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatIsStoppedJustAfterARoleChangeStaysStopped(boolean isPlanned) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            if (isPlanned) {
+                var unused = sim.takeOver("db1", Optional.of("db2"));
+            } else {
+                sim.faults().kill("db1");
+            }
+            sim.awaitRecovery();
+            assertThat(sim.state().clusterIntents().unfinishedServers()).isEmpty();
+
+            sim.faults().stopReplica("db3");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db3").isReplicating()).isFalse();
+        });
+    }
+
+    @Test
+    void aResetCandidateIsAttachedHoweverLateItReturns() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            script.start();
+            script.loseServerAt("db2", Kind.MAKE_WRITABLE);
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.sleep(PendingUndo.TIME_LIMIT.plusMinutes(1));
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aLosslessFailoverIsRepeatedWithItsResetCandidate(Flavor flavor, boolean isCutOff) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            if (isCutOff) {
+                script.loseServerAt("db2", Kind.MAKE_WRITABLE);
+            } else {
+                sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            }
+            Write last = script.killPrimaryAheadOf("db3");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(last)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResetCandidateIsNotOpenedWithoutTheOtherReplicas(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3", "db4"));
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3", "db4");
+            assertThat(sim.recoveries()).noneMatch(recovery -> recovery.kind() == RecoveryKind.WRITABILITY);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void theReplicasOfALostCandidateFollowTheSuccessor(Flavor flavor, boolean leaderDies) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+            sim.setPromotionRule("db4", PromotionRule.MUST_NOT);
+            if (leaderDies) {
+                sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
+            }
+            script.loseServerAt("db2", Kind.MAKE_WRITABLE);
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aForcedFailoverRestoresAPrimaryThatWasUnreachableAtItsStart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+            sim.sleep(SEVERAL_PROBES);
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofMillis(5), values -> {
+                sim.faults().endOutage("db1");
+                return true;
+            });
+            sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> false);
+
+            var unused = sim.forceFailover("db1", Optional.empty());
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            script.awaitCluster("db1", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theOldPrimaryGetsAnAccountAlthoughTheLeaderAndTheTargetAreLost(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            if (flavor == Flavor.MYSQL) {
+                sim.servers().forEach(SimServer::hideReplicationAccount);
+            }
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(300), () -> {
+                                script.crashLeader();
+                                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                            }));
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            script.awaitCluster("db2", "db1");
+            sim.faults().endOutage("db2");
+            sim.await("the reset of db2", () -> sim.server("db2").source().isEmpty());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aPublishedSuccessorKeepsItsRoleIfItFailsTogetherWithTheLeader(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void committed(String node, Change change, Transition transition) {
+                    if (change instanceof RecoveryChange.PublishSuccessor
+                            && sim.server("db2").isUp()) {
+                        sim.faults().kill("db2");
+                        script.crashLeader();
+                    }
+                }
+
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof RecoveryChange.ResolveRecovery
+                            && sim.recoveries().size() == 1) {
+                        sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+                    }
+                }
+            });
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+
+            sim.faults().endOutage("db1");
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db2", "db1");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRestartedPrimaryIsReopenedWithoutARunningReplica(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().stopReplica("db2");
+            sim.sleep(SEVERAL_PROBES);
+
+            script.restart("db1", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db1");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aDetachedReplicaIsNotOpenedAfterItsRestart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().stopReplica("db2");
+            sim.server("db2").resetReplication();
+            sim.sleep(SEVERAL_PROBES);
+
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void aReplicaIsRestartedOnceItsSourceHasRegainedLostTransactions() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2").setConnectRetry(Duration.ofSeconds(1));
+            sim.configure(RepairKeys.REPAIR_REPLICATION, true);
+            script.start();
+            script.awaitCluster("db1", "db3");
+            sim.faults().slowApplier("db2", Duration.ofSeconds(50));
+
+            script.restart("db2", /* isWritable= */ false, 1);
+            sim.await("error 1236", sim.server("db3")::isRejectedBySource);
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @Test
+    void anInterruptedReconnectIsFinishedAlthoughTheSqlThreadWasStopped() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().stopReplica("db2", ReplicationThreads.SQL);
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                script.crashLeader();
+                sim.faults().endOutage("db1");
+            });
+
+            sim.faults().beginOutage("db1", Outage.HANG);
+            sim.await("the reconnect", () -> !sim.server("db1").isHung());
+            sim.sleep(SEVERAL_PROBES);
+
+            Write write = script.commit("db1");
+            sim.await("the I/O thread", () -> sim.server("db2").hasReceived(write));
+            assertThat(sim.server("db2").isReplicating()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 12})
+    void aPrimaryThatWasReplacedByHandIsNotReopened(int minutesDown) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().stopReplica("db2");
+            sim.faults().kill("db1");
+            sim.server("db2").resetReplication();
+            sim.server("db2").setReadOnly(false);
+            sim.sleep(Duration.ofMinutes(minutesDown));
+
+            sim.faults().endOutage("db1");
+
+            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofMinutes(12)))
+                    .isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110})
+    void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
+        assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
+    }
+}

@@ -1,0 +1,175 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
+import io.quorate.model.PromotionRule;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A transaction that Quorate has once seen in a cluster reaches the next primary, or its loss is reported. */
+class RequiredGtidsTest {
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aNewPrimaryThatLosesItsPredecessorsCommitsIsReportedAndNotReopened(Flavor flavor, boolean isWritable) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            script.awaitCluster("db1", "db2");
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            script.crashLeader();
+            sim.sleep(SEVERAL_PROBES);
+
+            script.restart("db2", isWritable, 1);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+                    .contains(LostCommits.Certainty.KNOWN);
+            assertThat(sim.server("db2").isWritable()).isEqualTo(isWritable);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aNewPrimaryThatRestartsIntactIsReopened(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.sleep(SEVERAL_PROBES);
+
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db3");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.tags("db2")).doesNotContainKey(LostCommits.TAG);
+            assertThat(sim.state().intents()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theNextLeaderReportsWhatACandidateHasLostInARestart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                script.crashLeader();
+                script.restart("db2", /* isWritable= */ true, 1);
+            });
+
+            script.killPrimaryAheadOf("db3");
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isFalse();
+            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+                    .contains(LostCommits.Certainty.KNOWN);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theNextLeaderReportsWhatOnlyALostCandidateHad(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {
+                script.crashLeader();
+                sim.faults().kill("db2");
+            });
+
+            script.killPrimaryAheadOf("db3");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            assertThat(LostCommits.inTags(sim.tags("db3")).map(LostCommits::certainty))
+                    .contains(LostCommits.Certainty.KNOWN);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theSuccessorCopiesFromTheReplicaOfALostCandidate(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+            sim.setPromotionRule("db4", PromotionRule.MUST_NOT);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().kill("db2"));
+
+            Write last = script.killPrimaryAheadOf("db3");
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isTrue();
+            script.awaitCluster("db3", "db4");
+            assertThat(sim.server("db3").hasRowOf(last)).isTrue();
+        });
+    }
+
+    @Test
+    void aTakeoverKeepsAnErrantReplicaBelowThePrimaryUntilTheSwitch() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().writeErrantTransaction("db3");
+            sim.sleep(SEVERAL_PROBES);
+            List<InstanceKey> sourceAtSwitch = new ArrayList<>();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.server("db3").source().ifPresent(sourceAtSwitch::add));
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(sourceAtSwitch).containsExactly(sim.key("db1"));
+            assertThat(sim.server("db3").source()).contains(sim.key("db2"));
+        });
+    }
+
+    @Test
+    void aCandidateWhoseErrantTransactionBlocksItsCatchUpIsPromotedOnlyIfNamed() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            sim.servers().forEach(server -> server.setGtidStrictMode(true));
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(SEVERAL_PROBES);
+            script.killPrimaryAheadOf("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            assertThat(sim.server("db2").isApplierBroken()).isFalse();
+            sim.await(sim.recover("db1", Optional.of("db2")));
+
+            script.awaitCluster("db2");
+            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+                    .contains(LostCommits.Certainty.KNOWN);
+        });
+    }
+}
