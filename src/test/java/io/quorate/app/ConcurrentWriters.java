@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * Application clients that commit concurrently, without administrative privileges and without a timeout. Each inserts
  * its own series of numbers until its first error, so a client of a hung server gets its reply when the server resumes.
  */
-final class ConcurrentWriters implements AutoCloseable {
+public final class ConcurrentWriters implements AutoCloseable {
 
     private static final int WRITERS_PER_SERVER = 4;
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -38,7 +38,7 @@ final class ConcurrentWriters implements AutoCloseable {
     private volatile boolean hasRetried;
 
     /** Creates the table and the account, and starts writing. */
-    ConcurrentWriters(SandboxServer primary) {
+    public ConcurrentWriters(SandboxServer primary) {
         primary.execute(
                 "CREATE DATABASE shop",
                 "CREATE TABLE shop.orders (writer INT, id BIGINT, PRIMARY KEY (writer, id))",
@@ -48,7 +48,7 @@ final class ConcurrentWriters implements AutoCloseable {
     }
 
     /** Starts more clients. The earlier clients continue on their server. */
-    void connectTo(SandboxServer primary) {
+    public void connectTo(SandboxServer primary) {
         for (int i = 0; i < WRITERS_PER_SERVER; i++) {
             try {
                 Connection connection = connect(primary);
@@ -114,7 +114,7 @@ final class ConcurrentWriters implements AutoCloseable {
         return failedWriters.get() == writers.size();
     }
 
-    long acknowledgedRows() {
+    public long acknowledgedRows() {
         return writers.stream()
                 .mapToLong(writer -> writer.lastAcknowledgedRow().get())
                 .sum();
@@ -125,7 +125,7 @@ final class ConcurrentWriters implements AutoCloseable {
         return Duration.ofNanos(longestCommitNanos.getAndSet(0));
     }
 
-    void assertAcknowledgedRowsAreOn(SandboxServer server) {
+    public void assertAcknowledgedRowsAreOn(SandboxServer server) {
         for (Writer writer : writers) {
             long lastRow = writer.lastAcknowledgedRow().get();
             assertThat(server.queryOne(

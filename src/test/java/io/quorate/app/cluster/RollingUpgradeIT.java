@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.LongTestSlices;
 import io.quorate.app.upgrade.ReleasedClasses;
 import io.quorate.consensus.statemachine.Formats;
+import io.quorate.demo.sandbox.HeldRequest;
+import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
+import io.quorate.model.PendingUndo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -191,6 +194,54 @@ class RollingUpgradeIT {
                             cluster.servers().replicas().get(0)))
                     .anyMatch(
                             step -> Pattern.compile(votesPattern).matcher(step).find());
+        }
+    }
+
+    @Test
+    void finishesAFailoverThatThePreviousReleaseBegan() throws IOException {
+        assumeTrue(logFormatOfPreviousRelease() >= Formats.V6, "earlier releases lack the recommended settings");
+        try (RelayedCluster cluster = new RelayedCluster(ServerDistribution.MYSQL_8_4, options())) {
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
+            SandboxServer primary = cluster.awaitWrites();
+            cluster.awaitWhole(primary);
+            HeldRequest opening = new HeldRequest(request -> request.contains("SET GLOBAL read_only = 0"));
+            cluster.hold(opening);
+            cluster.killPrimary(primary);
+            cluster.await("the candidate is reset", opening.text()::isDone);
+
+            cluster.nodes.nodes().forEach(ClusterNode::kill);
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+
+            SandboxServer successor = cluster.awaitWrites();
+            opening.deliver();
+            primary.start();
+            cluster.awaitWhole(successor);
+        }
+    }
+
+    @Test
+    void carriesOutAnUndoThatThePreviousReleaseLeftPending() throws IOException {
+        assumeTrue(logFormatOfPreviousRelease() >= Formats.V6, "earlier releases have no pending undo");
+        try (RelayedCluster cluster = new RelayedCluster(ServerDistribution.MYSQL_8_4, options())) {
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
+            SandboxServer primary = cluster.awaitWrites();
+            cluster.awaitWhole(primary);
+            SandboxServer candidate = cluster.servers.get(1);
+            candidate.link().orElseThrow().cutBefore("SET GLOBAL read_only = 0");
+            cluster.request("force-master-takeover", primary, candidate);
+            cluster.await("the failover has ended", () -> cluster.lastRecovery() > 0);
+            cluster.await(
+                    "both servers have a pending undo",
+                    () -> Stream.of(primary, candidate)
+                            .allMatch(server ->
+                                    cluster.tag(server, PendingUndo.TAG).isPresent()));
+
+            cluster.nodes.nodes().forEach(ClusterNode::kill);
+            candidate.link().orElseThrow().restore();
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+
+            assertThat(cluster.awaitWrites()).isEqualTo(primary);
+            cluster.awaitWhole(primary);
         }
     }
 
