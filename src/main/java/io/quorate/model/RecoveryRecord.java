@@ -345,6 +345,27 @@ public record RecoveryRecord(
                 hasPendingHooks);
     }
 
+    /** The block period does not begin again. An abandoned recovery keeps its acknowledgement, which marks it as such. */
+    public RecoveryRecord unacknowledged() {
+        return acknowledgement.isEmpty() || wasAbandoned()
+                ? this
+                : new RecoveryRecord(
+                        id,
+                        uid,
+                        kind,
+                        failure,
+                        node,
+                        epoch,
+                        detectionId,
+                        startedAt,
+                        ended.orElse(activeUntil),
+                        ended,
+                        result,
+                        Optional.empty(),
+                        intent,
+                        hasPendingHooks);
+    }
+
     /** Returns a copy with the given intent. */
     public RecoveryRecord withIntent(RecoveryIntent newIntent) {
         return new RecoveryRecord(

@@ -8,6 +8,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.findings.FindingCode;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.Write;
@@ -33,6 +34,7 @@ class RequiredGtidsTest {
             script.awaitCluster("db1", "db2");
             sim.faults().kill("db1");
             sim.awaitRecovery();
+            new SimOperator(sim, sim.checkedClusters().get(0)).acknowledgeRecoveries();
             script.crashLeader();
             sim.sleep(SEVERAL_PROBES);
 
@@ -42,6 +44,8 @@ class RequiredGtidsTest {
             assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
                     .contains(LostCommits.Certainty.KNOWN);
             assertThat(sim.server("db2").isWritable()).isEqualTo(isWritable);
+            assertThat(sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db2")))
+                    .anyMatch(finding -> finding.is(FindingCode.COMMITS_LOST));
         });
     }
 

@@ -1,10 +1,12 @@
 package io.quorate.consensus.statemachine;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -69,6 +71,30 @@ public sealed interface IntentChange extends Change {
                     .map(intent -> Transition.done(
                             state.with(state.clusterIntents().put(intent.withRequired(Optional.empty())))))
                     .orElseGet(() -> outdated(state, primary));
+        }
+    }
+
+    /**
+     * Records that a new primary has lost required GTIDs. Its recovery becomes unsuccessful and needs an acknowledgement
+     * again, which raises the finding.
+     */
+    record ReportLostGtids(InstanceKey primary, RequiredGtids expected, String error) implements IntentChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            if (!state.clusterIntents()
+                    .ofPrimary(primary)
+                    .flatMap(ClusterIntent::required)
+                    .equals(Optional.of(expected))) {
+                return outdated(state, primary);
+            }
+            String uid = expected.recoveryUid();
+            return new MetadataChange.PutTag(
+                            primary, LostCommits.TAG, new LostCommits(LostCommits.Certainty.KNOWN, uid).toTag())
+                    .applyTo(state.with(state.recoveries()
+                            .withRecoveries(
+                                    recovery -> recovery.uid().equals(uid),
+                                    recovery ->
+                                            recovery.withFailure(List.of(error)).unacknowledged())));
         }
     }
 

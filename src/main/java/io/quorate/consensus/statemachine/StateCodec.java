@@ -95,6 +95,7 @@ public final class StateCodec {
         names.put("add-server-intent", IntentChange.AddServerIntent.class);
         names.put("drop-server-intent", IntentChange.DropServerIntent.class);
         names.put("drop-required-gtids", IntentChange.DropRequiredGtids.class);
+        names.put("report-lost-gtids", IntentChange.ReportLostGtids.class);
         names.put("restore-recoveries", RestoreRecoveries.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveExpired.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);

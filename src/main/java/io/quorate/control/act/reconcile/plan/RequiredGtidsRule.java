@@ -2,12 +2,12 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.IntentChange;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import java.util.Optional;
@@ -44,7 +44,8 @@ final class RequiredGtidsRule {
         }
         boolean hasRestarted =
                 Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), recovery.startedAt());
-        if (required.missingOn(primary).isEmpty()) {
+        Optional<GtidSet> missing = required.missingOn(primary);
+        if (missing.isEmpty()) {
             // What has survived a restart is on disk.
             return hasRestarted && !primary.isReadOnly() ? drop : Optional.empty();
         }
@@ -54,7 +55,11 @@ final class RequiredGtidsRule {
         }
         String loss = new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()).toTag();
         if (!facts.tag(LostCommits.TAG).equals(Optional.of(loss))) {
-            return Optional.of(new ServerRepair.Commit(new MetadataChange.PutTag(key, LostCommits.TAG, loss)));
+            return Optional.of(new ServerRepair.Commit(new IntentChange.ReportLostGtids(
+                    key,
+                    required,
+                    key + " has restarted without transactions that it had at its promotion: "
+                            + missing.get().toLine())));
         }
         return primary.isReadOnly() ? Optional.empty() : drop;
     }

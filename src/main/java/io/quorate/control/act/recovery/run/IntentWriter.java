@@ -64,7 +64,11 @@ public final class IntentWriter {
                 .or(() -> state.clusterIntents().ofPrimary(primary))
                 .orElseGet(() -> ClusterIntent.empty(primary, request.uid()));
         this.intent = ClusterIntent.empty(earlier.primary(), request.uid())
-                .withRequired(earlier.required().filter(required -> kind.replacesPrimary()));
+                .withRequired(earlier.required()
+                        .filter(required -> kind.replacesPrimary())
+                        .map(required -> ofPredecessor.isPresent()
+                                ? new RequiredGtids(required.gtids(), request.uid())
+                                : required));
         // The entries of a recovery that has ended may have been dropped since.
         request.predecessor()
                 .filter(recovery -> ofPredecessor.isEmpty() || !recovery.isRunning())
