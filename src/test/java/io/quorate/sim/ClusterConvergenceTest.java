@@ -373,6 +373,22 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRestartedReplicaAcknowledgesAgainWhileThePrimaryIsOutOfReach(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_LEADER);
+
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            assertThat(script.commit("db1").wasAcknowledgedByReplicas()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {216, 375, 534, 562, 1063, 1110})
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();

@@ -52,6 +52,9 @@ public sealed interface ServerRepair {
     /** Finishes a forced reconnect that another process began. */
     record FinishReconnect(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
 
+    /** Enables replica-side semi-sync, and reconnects the replica so that the setting takes effect. */
+    record RestoreAcknowledger(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
+
     record RestoreNetTimeout(InstanceKey replica) implements ServerRepair {}
 
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
