@@ -167,6 +167,11 @@ public final class RecoveryContext implements AutoCloseable {
         return work.isDone();
     }
 
+    /** Returns false if a failover pre-empts the recovery. */
+    public boolean sleepUnlessPreempted(Duration duration) {
+        return !tasks.waitFor(preemption, duration);
+    }
+
     /** For the recovery's own thread, once the recovery is registered. */
     public IntentWriter intent() {
         if (intent == null) {

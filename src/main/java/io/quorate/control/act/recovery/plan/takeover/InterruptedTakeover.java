@@ -189,11 +189,6 @@ public final class InterruptedTakeover {
         return freshTopology;
     }
 
-    /** Whether the old primary was already read-only when the takeover began; false if that was not recorded. */
-    public boolean wasPrimaryReadOnly() {
-        return wasPrimaryReadOnly;
-    }
-
     /** Makes the old primary writable if it was writable before the takeover. Must be the first step of a rollback. */
     public Plan restoreWrites() {
         return wasPrimaryReadOnly

@@ -1,18 +1,16 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
-import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -38,7 +36,7 @@ final class FailoverUndo {
     private final FailoverState state;
     private final LivePrimary livePrimary;
     private final PhaseTimer phaseTimer;
-    private final UndoStore undoStore;
+    private final PausedWrites pausedWrites;
 
     FailoverUndo(RecoveryContext context, FailoverState state, LivePrimary livePrimary, PhaseTimer phaseTimer) {
         this.context = context;
@@ -46,7 +44,7 @@ final class FailoverUndo {
         this.state = state;
         this.livePrimary = livePrimary;
         this.phaseTimer = phaseTimer;
-        this.undoStore = new UndoStore(context);
+        this.pausedWrites = new PausedWrites(context);
     }
 
     /**
@@ -75,7 +73,7 @@ final class FailoverUndo {
                     .or(this::recordLateReturn)
                     .or(this::undoReadOnly);
         } else if (interruption.isEmpty() && isLeftToOperator()) {
-            undoStore.removeFromPrimary();
+            pausedWrites.cancel();
         }
         if (interruption.isEmpty()) {
             tagResetCandidates();
@@ -119,7 +117,7 @@ final class FailoverUndo {
 
     /** Leaves it to the reconciler to attach the candidates that were given up. */
     void tagResetCandidates() {
-        state.resetCandidates.forEach(candidate -> undoStore
+        state.resetCandidates.forEach(candidate -> pausedWrites
                 .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
                 .ifPresent(context::record));
     }
@@ -141,7 +139,7 @@ final class FailoverUndo {
                         .filter(server -> !server.isReadOnly())
                         .flatMap(server -> primary.observation()
                                 .lastSeen()
-                                .flatMap(seenAt -> undoStore.commit(
+                                .flatMap(seenAt -> pausedWrites.commit(
                                         primary.key(), seenAt, server.semiSync().sourceEnabled()))));
     }
 
@@ -152,7 +150,7 @@ final class FailoverUndo {
      * @return why the step was interrupted; empty if it was not
      */
     private Optional<String> undoReadOnly() {
-        ReadOnlyUndo planner = undoStore
+        ReadOnlyUndo planner = pausedWrites
                 .readOnlyUndo()
                 .filter(undo -> request.primaryMayBeRunning() || state.hasPrimaryReturnedLate)
                 .filter(undo -> !context.services()
@@ -183,21 +181,16 @@ final class FailoverUndo {
             return Optional.empty();
         }
         return planner.plan(planContext)
-                .fold(ready -> makeWritable(primary, ready.plan(), planner.requirements(servers)), refusal -> {
+                .fold(ready -> makeWritable(ready.plan(), planner.requirements(servers)), refusal -> {
                     reportReadOnly(primary, refusal.reason());
                     return Optional.empty();
                 });
     }
 
-    private Optional<String> makeWritable(InstanceKey primary, Plan plan, WriteRequirements required) {
-        PlanReport report = context.run(plan, context.guard(), WriteGate.requiring(() -> required));
-        if (report.failures().isEmpty()) {
-            state.recordError(primary + " stays the primary, and is writable again");
-            undoStore.removeFromPrimary();
-        } else {
-            reportReadOnly(primary, report.failures().get(0).describeState());
-        }
-        return report.guardRejection();
+    private Optional<String> makeWritable(Plan plan, WriteRequirements required) {
+        PausedWrites.Result result = pausedWrites.restore(plan, required, context.guard(), Duration.ZERO);
+        state.recordError(result.description());
+        return result.interruption();
     }
 
     private void reportReadOnly(InstanceKey primary, String reason) {

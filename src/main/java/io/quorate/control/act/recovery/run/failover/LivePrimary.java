@@ -4,17 +4,15 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
-import io.quorate.control.act.operations.executor.WriteGate;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
-import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
@@ -155,7 +153,7 @@ final class LivePrimary {
 
     private void recordPendingUndo(PrimaryFailure failure, Instant since) throws FailoverAborted {
         FailoverAborted.throwIfInterrupted(
-                new UndoStore(context).commit(failure.failed(), since, /* needsSemiSync= */ false));
+                new PausedWrites(context).commit(failure.failed(), since, /* needsSemiSync= */ false));
     }
 
     private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws FailoverAborted {
@@ -212,31 +210,16 @@ final class LivePrimary {
      */
     Optional<String> restoreWrites(PrimaryFailure failure, Set<InstanceKey> possibleWriters) {
         if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
-            if (context.services().log().state().recoveries().serverStatuses().isFenced(failure.failed())) {
-                warn(failure.failed() + " is fenced and is not made writable again; bring its successor back, or run"
-                        + " release-fence and set-writeable on it");
-                return Optional.empty();
+            PausedWrites writes = new PausedWrites(context);
+            PausedWrites.Result result = writes.restore(
+                    planner.restoreWrites(failure, mayBeOffline),
+                    writes.requirements(context.firstAttemptAt(), possibleWriters),
+                    context.guard(),
+                    Duration.ZERO);
+            if (!result.isRestored()) {
+                warn(result.description());
             }
-            WriteGate gate =
-                    WriteGate.requiring(() -> WriteRequirements.sameServer(failure.topology(), failure.failed())
-                            .notRestartedSince(context.firstAttemptAt())
-                            .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY));
-            PlanReport report = context.run(planner.restoreWrites(failure, mayBeOffline), context.guard(), gate);
-            if (gate.obstacle().isPresent()) {
-                warn(failure.failed() + " is not made writable: "
-                        + report.failures()
-                                .get(0)
-                                .failure()
-                                .orElseThrow()
-                                .outcome()
-                                .reason() + "; check the servers, and run set-writeable");
-            }
-            if (!report.failures().isEmpty() && report.guardRejection().isEmpty()) {
-                new UndoStore(context)
-                        .commit(failure.failed(), context.firstAttemptAt(), /* needsSemiSync= */ false)
-                        .ifPresent(context::record);
-            }
-            return report.guardRejection();
+            return result.interruption();
         }
         return Optional.empty();
     }

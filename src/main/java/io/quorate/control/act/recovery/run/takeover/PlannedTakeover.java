@@ -175,7 +175,8 @@ final class PlannedTakeover implements Procedure {
     // Preparation: the primary still accepts writes.
 
     private void awaitFormerLeaders() throws TakeoverAborted {
-        Optional<Duration> wait = WriteRestore.remainingTimeOfFormerLeaders(context.services(), plan.primary(), policy);
+        Optional<Duration> wait =
+                OutageRollback.remainingTimeOfFormerLeaders(context.services(), plan.primary(), policy);
         if (wait.isPresent()) {
             context.record("waiting " + wait.get().toMillis()
                     + " ms, because a former leader may still roll back an interrupted takeover");

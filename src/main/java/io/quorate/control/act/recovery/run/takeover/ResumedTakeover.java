@@ -11,12 +11,12 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
-import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -154,7 +154,7 @@ public final class ResumedTakeover implements Procedure {
                 interruptedRecord, context.request().topology(), lastObservation));
         PlanContext planContext =
                 new PlanContext(servers, policy.operations(), context.tasks().instant());
-        return new UndoStore(context)
+        return new PausedWrites(context)
                 .readOnlyUndo()
                 .map(undo -> undo.checkResumption(target(), planContext).map(Refusal::reason))
                 .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
@@ -286,31 +286,16 @@ public final class ResumedTakeover implements Procedure {
 
     private ProcedureResult rollBack(InterruptedTakeover takeover) {
         context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
-        WriteRestore.Result restore = WriteRestore.retry(
-                context,
-                WriteRestore.requirements(context, context.firstAttemptAt(), List.of(takeover.target())),
+        PausedWrites writes = new PausedWrites(context);
+        PausedWrites.Result restore = writes.restore(
                 takeover.restoreWrites(),
-                context.guard());
+                writes.requirements(context.firstAttemptAt(), List.of(takeover.target())),
+                context.guard(),
+                OutageRollback.RETRY_TIMEOUT);
         boolean isComplete = runner.rollBack(takeover.target(), takeover.topology());
         PlanReport report = runner.runAndReport(takeover.enableEvents(takeover.primary()));
-        String state;
-        if (restore.hasRestarted()) {
-            state = WriteRestore.describeRestart(takeover.primary());
-        } else if (restore.failure().isPresent()
-                || !isComplete
-                || !report.failures().isEmpty()) {
-            state = "the rollback is incomplete";
-        } else {
-            state = takeover.wasPrimaryReadOnly()
-                    ? WriteRestore.describeReadOnly(takeover.primary())
-                    : takeover.primary() + " is writable again";
-        }
-        if (restore.failure().isEmpty()) {
-            new UndoStore(context).removeFromPrimary();
-        } else {
-            context.record(restore.failure().get());
-            state += ". " + defer();
-        }
+        String state = restore.description()
+                + (isComplete && report.failures().isEmpty() ? "" : "; the rollback is incomplete");
         return new ProcedureResult(
                 failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
                 restore.interruption().or(runner::interruption));
@@ -337,7 +322,7 @@ public final class ResumedTakeover implements Procedure {
                 .report());
         return new ProcedureResult(
                 failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
-                        + " is left unchanged. " + defer()),
+                        + " is left unchanged. " + new PausedWrites(context).defer()),
                 runner.interruption());
     }
 
@@ -356,9 +341,5 @@ public final class ResumedTakeover implements Procedure {
             }
         }
         context.intent().proposeAdditions();
-    }
-
-    private String defer() {
-        return new UndoStore(context).deferTakeover(interruptedRecord.startedAt());
     }
 }

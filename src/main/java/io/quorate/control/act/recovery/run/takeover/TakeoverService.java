@@ -144,7 +144,7 @@ public final class TakeoverService {
                 .filter(Member::isLastCheckValid)
                 .isPresent();
         Supplier<Optional<Duration>> rollbackTime =
-                () -> WriteRestore.remainingTimeOfFormerLeaders(services, primary, policy.get())
+                () -> OutageRollback.remainingTimeOfFormerLeaders(services, primary, policy.get())
                         .filter(time -> isPrimaryReachable);
         if (cancelBlockingRecoveries.get().isPresent() || rollbackTime.get().isPresent()) {
             Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);

@@ -2,9 +2,9 @@ package io.quorate.control.act.recovery.run.takeover;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure.ProcedureResult;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.act.recovery.run.UndoStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,11 +46,10 @@ final class TakeoverUndo {
         }
         if (aborted.kind() == TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE) {
             return new ProcedureResult(
-                    runner.fail(reason + ". " + new UndoStore(context).deferTakeover(context.startedAt())),
-                    Optional.empty());
+                    runner.fail(reason + ". " + new PausedWrites(context).defer()), Optional.empty());
         }
         if (writeOutage != null) {
-            reason = new WriteRestore(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
+            reason = new OutageRollback(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
             if (!ResumedTakeover.mayContinue(context)) {
                 return interrupted(reason);
             }

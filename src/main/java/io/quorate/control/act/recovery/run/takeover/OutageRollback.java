@@ -5,17 +5,13 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerStepsReport;
-import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.executor.WriteGate;
-import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryServices;
-import io.quorate.control.act.recovery.run.UndoStore;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
@@ -23,7 +19,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes the primary writable again after a takeover has failed during its write outage.
@@ -32,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * Without the lease, the node acts only while both servers are as the takeover left them, because a new leader may have
  * promoted another server.
  */
-final class WriteRestore {
+final class OutageRollback {
 
     /** How long after the outage's time limit a node without a lease may still act. */
     private static final Duration GRACE_WITHOUT_LEASE = Duration.ofSeconds(5);
@@ -43,8 +38,8 @@ final class WriteRestore {
      */
     private static final Duration PENDING_STATEMENT_MARGIN = Duration.ofSeconds(2);
 
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
-    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+    /** Long, because a read-only primary is an outage. */
+    static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private final RecoveryContext context;
     private final TakeoverPlan plan;
@@ -52,20 +47,7 @@ final class WriteRestore {
     private final Deadline outageDeadline;
     private final Instant outageStart;
 
-    /**
-     * @param failure why the primary may still be read-only
-     * @param interruption why this node had to stop
-     * @param hasRestarted a restarted primary may have lost transactions and its semi-sync settings, so it is left to the
-     *     rules for any restart
-     */
-    record Result(Optional<String> failure, Optional<String> interruption, boolean hasRestarted) {
-
-        boolean mayRetry() {
-            return failure.isPresent() && interruption.isEmpty();
-        }
-    }
-
-    WriteRestore(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outageDeadline) {
+    OutageRollback(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outageDeadline) {
         this.context = context;
         this.plan = plan;
         this.progress = progress;
@@ -79,56 +61,20 @@ final class WriteRestore {
      */
     String run(String reason, TakeoverAborted.Kind kind) {
         context.record("rolled back: " + reason);
-        WriteRequirements required = requirements(
-                context,
-                outageStart,
-                kind == TakeoverAborted.Kind.TARGET_STATEMENT_PENDING ? List.of(plan.target()) : List.of());
-        Result result = retry(context, required, plan.restoreWrites(), this::reasonToStop);
+        WriteRequirements required = new PausedWrites(context)
+                .requirements(
+                        outageStart,
+                        kind == TakeoverAborted.Kind.TARGET_STATEMENT_PENDING ? List.of(plan.target()) : List.of());
+        PausedWrites.Result result =
+                new PausedWrites(context).restore(plan.restoreWrites(), required, this::reasonToStop, RETRY_TIMEOUT);
         addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
-        String description = describe(reason, result);
+        String state = result.description()
+                + (result.isRestored() ? " after " + outageDeadline.elapsed().toMillis() + " ms" : "");
+        context.record(state);
         if (kind == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING) {
             repeatAfterPendingStatement(required);
         }
-        return description;
-    }
-
-    /**
-     * Repeats the attempt for half a minute, because a read-only primary is an outage. Gives up once the lease is
-     * lost, or a failover waits to replace the primary.
-     */
-    static Result retry(RecoveryContext context, WriteRequirements required, Plan restorePlan, StepGuard guard) {
-        Deadline deadline = context.tasks().deadline(RETRY_TIMEOUT);
-        Result result = attempt(context, required, restorePlan, guard);
-        while (result.mayRetry() && !deadline.isExpired() && sleepUnlessPreempted(context, RETRY_INTERVAL)) {
-            result = attempt(context, required, restorePlan, guard);
-        }
-        return result;
-    }
-
-    private static Result attempt(
-            RecoveryContext context, WriteRequirements required, Plan restorePlan, StepGuard guard) {
-        WriteGate gate = WriteGate.requiring(() -> required);
-        PlanReport report = context.run(restorePlan, guard, gate);
-        boolean hasRestarted = gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent();
-        return new Result(
-                report.failures().stream()
-                        .findFirst()
-                        .filter(failure -> !hasRestarted)
-                        .map(ServerStepsReport::describeState),
-                report.guardRejection(),
-                hasRestarted);
-    }
-
-    /**
-     * @param since the time from which a restart of the primary counts
-     * @param possibleWriters the target, if the statement that makes it writable may have been sent
-     */
-    static WriteRequirements requirements(RecoveryContext context, Instant since, List<InstanceKey> possibleWriters) {
-        return WriteRequirements.sameServer(
-                        context.request().topology(),
-                        context.request().failure().key())
-                .notRestartedSince(since)
-                .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
+        return reason + "; " + state;
     }
 
     /**
@@ -147,12 +93,6 @@ final class WriteRestore {
                 .filter(age -> age.abs().compareTo(limit) < 0)
                 .map(limit::minus)
                 .max(Comparator.naturalOrder());
-    }
-
-    /** Returns false if a failover pre-empts the takeover. */
-    private static boolean sleepUnlessPreempted(RecoveryContext context, Duration duration) {
-        context.waitUnlessPreempted(new CompletableFuture<>(), duration);
-        return context.preemption().isEmpty();
     }
 
     private Optional<String> reasonToStop() {
@@ -176,31 +116,6 @@ final class WriteRestore {
         }
     }
 
-    private String describe(String reason, Result result) {
-        if (result.hasRestarted()) {
-            return reason + "; " + describeRestart(plan.primary());
-        }
-        if (result.failure().isPresent()) {
-            return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
-                    + result.failure().get() + ". "
-                    + new UndoStore(context).deferTakeover(context.startedAt());
-        }
-        String message = plan.pair().oldPrimary().isReadOnly()
-                ? describeReadOnly(plan.primary())
-                : plan.primary() + " is writable again after "
-                        + outageDeadline.elapsed().toMillis() + " ms";
-        context.record(message);
-        return reason + "; " + message;
-    }
-
-    static String describeRestart(InstanceKey primary) {
-        return primary + " has restarted, and is not made writable; check it, and run set-writeable";
-    }
-
-    static String describeReadOnly(InstanceKey primary) {
-        return primary + " was read-only before the takeover, and is not made writable";
-    }
-
     /**
      * Makes the primary writable once more, after the pending statement that sets it read-only has ended. The server
      * abandons that statement at the time limit, but the statement may succeed just before. The wait happens within the
@@ -208,10 +123,12 @@ final class WriteRestore {
      */
     private void repeatAfterPendingStatement(WriteRequirements required) {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
-        if (wait.isNegative() || sleepUnlessPreempted(context, wait)) {
-            attempt(context, required, plan.restoreWrites(), context.lease())
-                    .failure()
-                    .ifPresent(progress::addError);
+        if (wait.isNegative() || context.sleepUnlessPreempted(wait)) {
+            PausedWrites.Result result =
+                    new PausedWrites(context).restore(plan.restoreWrites(), required, context.lease(), Duration.ZERO);
+            if (!result.isRestored()) {
+                progress.addError(result.description());
+            }
         }
     }
 

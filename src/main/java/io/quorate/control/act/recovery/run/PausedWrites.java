@@ -1,0 +1,145 @@
+package io.quorate.control.act.recovery.run;
+
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.WriteGate;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.WriteRequirements;
+import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The writes that a failover or takeover has stopped on its primary. Every rollback restores them here. If that fails,
+ * the primary gets a {@link PendingUndo}, and the reconciler continues.
+ */
+public record PausedWrites(RecoveryContext context) {
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    /**
+     * @param description the state in which the primary is left, with advice if it stays read-only
+     * @param interruption why this node had to stop
+     */
+    public record Result(boolean isRestored, String description, Optional<String> interruption) {}
+
+    /** @param possibleWriters the candidates to which the statement that makes them writable may have been sent */
+    public WriteRequirements requirements(Instant pausedAt, Collection<InstanceKey> possibleWriters) {
+        return WriteRequirements.sameServer(context.request().topology(), primary())
+                .notRestartedSince(pausedAt)
+                .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
+    }
+
+    /**
+     * @param plan empty if the primary was read-only before
+     * @param retryTime how long to repeat a failed attempt, unless a failover waits to replace the primary
+     */
+    public Result restore(Plan plan, WriteRequirements required, StepGuard guard, Duration retryTime) {
+        if (plan.isEmpty()) {
+            return left(" was read-only before the takeover, and is not made writable");
+        }
+        if (history().serverStatuses().isFenced(primary())) {
+            return left(
+                    " is fenced and is not made writable again; bring its successor back, or run release-fence and set-writeable on it");
+        }
+        Deadline deadline = context.tasks().deadline(retryTime);
+        while (true) {
+            WriteGate gate = WriteGate.requiring(() -> required);
+            PlanReport report = context.run(plan, guard, gate);
+            if (report.failures().isEmpty()) {
+                cancel();
+                return new Result(/* isRestored= */ true, primary() + " is writable again", Optional.empty());
+            }
+            if (gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent()) {
+                // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
+                return left(" has restarted, and is not made writable; check it, and run set-writeable");
+            }
+            if (report.guardRejection().isPresent()
+                    || deadline.isExpired()
+                    || !context.sleepUnlessPreempted(RETRY_INTERVAL)) {
+                return new Result(
+                        /* isRestored= */ false,
+                        primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
+                                + report.failures().get(0).describeState() + ". " + defer(),
+                        report.guardRejection());
+            }
+        }
+    }
+
+    private Result left(String reason) {
+        return new Result(/* isRestored= */ false, primary() + reason, Optional.empty());
+    }
+
+    /**
+     * Leaves the rest to the reconciler. The tag of an earlier attempt is kept, so that the time limit does not begin again.
+     *
+     * @return the advice for the operator
+     */
+    public String defer() {
+        RecoveryRequest request = context.request();
+        if (TakeoverEvidence.wasPrimaryReadOnly(request.failure()) || context.mustStop()) {
+            return "Check both servers, and run set-writeable on one of them if neither is writable";
+        }
+        if (ofPrimary().isEmpty()
+                || (request.isTakeover() && request.predecessor().isEmpty())) {
+            commit(primary(), context.firstAttemptAt(), /* needsSemiSync= */ false)
+                    .ifPresent(context::record);
+        }
+        return ReadOnlyUndo.describeWait(primary());
+    }
+
+    /** The old primary's committed tag, which an earlier recovery may have set. */
+    private Optional<PendingUndo> ofPrimary() {
+        return Optional.ofNullable(
+                        context.services().log().state().metadata().tags().get(primary()))
+                .flatMap(PendingUndo::inTags);
+    }
+
+    /** Tags the server, and waits for the commit. Returns the reason if that fails. */
+    public Optional<String> commit(InstanceKey server, Instant since, boolean needsSemiSync) {
+        long id = history().recovery(context.request().uid()).orElseThrow().id();
+        String value = new PendingUndo(id, since, needsSemiSync).toTag();
+        return context.tasks()
+                .await(context.services()
+                        .log()
+                        .propose(new MetadataChange.PutTag(server, PendingUndo.TAG, value))
+                        .handle((outcome, error) -> Optional.ofNullable(error)
+                                .map(cause -> "failed to tag " + server + " " + PendingUndo.TAG + ": "
+                                        + cause.getMessage())));
+    }
+
+    /** Removes the primary's tag. Does not wait for the commit. */
+    public void cancel() {
+        if (!context.mustStop() && ofPrimary().isPresent()) {
+            context.propose(List.of(new MetadataChange.DeleteTag(primary(), PendingUndo.TAG)));
+        }
+    }
+
+    /** The planner for the old primary's tag. It knows only the candidates of the recoveries that have ended. */
+    public Optional<ReadOnlyUndo> readOnlyUndo() {
+        RecoveryHistory history = history();
+        return ofPrimary()
+                .map(undo -> ReadOnlyUndo.of(
+                        primary(),
+                        undo,
+                        history.endedAttemptsSince(primary(), undo.recoveryId()),
+                        history.serverStatuses().findByPrimary(primary())));
+    }
+
+    private InstanceKey primary() {
+        return context.request().failure().key();
+    }
+
+    private RecoveryHistory history() {
+        return context.services().log().state().recoveries();
+    }
+}
