@@ -1,12 +1,9 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ChannelSettings;
-import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
-import io.quorate.adapters.mysql.SourceChange;
-import io.quorate.adapters.mysql.SourceChange.Positioning;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -17,7 +14,6 @@ import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Correlate;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
-import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ReturnToSource;
 import io.quorate.control.act.operations.plan.SettingStep;
@@ -31,7 +27,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Turns each {@link Step} into a blocking call to its server. */
@@ -220,72 +215,28 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return () -> {
             Optional<BinlogCoordinates> until = results.resolve(step.until());
             return until.isEmpty()
-                    ? unknownCoordinatesError(step.until())
+                    ? SourceChangeCalls.unknownCoordinatesError(step.until())
                     : new RunUntilCall(connection, tasks, reasonToStopWaiting).run(step, until.get());
         };
     }
 
-    private static Optional<String> unknownCoordinatesError(Position position) {
-        return Optional.of("unknown coordinates: " + position.describe());
+    @Override
+    public Call changeSource(Step.ChangeSource step) {
+        return sourceChanges().changeSource(step);
     }
 
     @Override
-    public Call changeSource(Step.ChangeSource step) {
-        return () -> {
-            boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
-            Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingGtidMode() : Set.of());
-            Optional<BinlogCoordinates> binlogCoordinates = step.position().flatMap(results::resolve);
-            if (step.position().isPresent() && binlogCoordinates.isEmpty()) {
-                return unknownCoordinatesError(step.position().get());
-            }
-            binlogCoordinates.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
-            connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
-            binlogCoordinates
-                    .filter(coordinates -> hasVerifiedCoordinates(step))
-                    .ifPresent(coordinates -> recordEquivalentCoordinates(step, coordinates));
-            return Optional.empty();
-        };
+    public Call detach(Step.DetachSource step) {
+        return sourceChanges().detach(step);
     }
 
-    private Set<String> channelsKeepingGtidMode() throws ServerException {
-        ReplicationStatus status = connection.readStatus();
-        return GtidModes.channelsKeepingMode(status.channels(), status.executed());
+    @Override
+    public Call returnToSource(ReturnToSource step) {
+        return sourceChanges().returnToSource(step);
     }
 
-    /** Whether the coordinates were read or matched by Quorate, not supplied by an operator. */
-    private static boolean hasVerifiedCoordinates(Step.ChangeSource step) {
-        return step.position()
-                .filter(p -> p instanceof Position.CorrelatedWith || p instanceof Position.EndOfLog)
-                .isPresent();
-    }
-
-    private void recordEquivalentCoordinates(Step.ChangeSource step, BinlogCoordinates coordinates) {
-        Optional.ofNullable(results.statuses().get(step.key()))
-                .flatMap(status -> status.channel(step.channel()))
-                .filter(previousChannel ->
-                        !previousChannel.source().reattached().equals(step.source()))
-                .ifPresent(previousChannel -> stateStore.recordEquivalence(
-                        previousChannel.source().reattached(),
-                        previousChannel.executedCoordinates(),
-                        step.source(),
-                        coordinates));
-    }
-
-    /**
-     * @param channelsKeepingGtidMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from
-     *     {@link GtidModes#channelsKeepingMode}
-     */
-    static Positioning positioning(Step.ChangeSource step, Set<String> channelsKeepingGtidMode) {
-        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
-                && channelsKeepingGtidMode.contains(step.channel());
-        if (step.isHostAndPortOnly() || keepsMode) {
-            return Positioning.UNCHANGED;
-        }
-        return switch (step.positioning()) {
-            case ORACLE_GTID -> Positioning.ORACLE_GTID;
-            case MARIADB_GTID -> Positioning.MARIADB_GTID;
-            case FILE_AND_POSITION -> Positioning.FILE_AND_POSITION;
-        };
+    private SourceChangeCalls sourceChanges() {
+        return new SourceChangeCalls(connection, results, stateStore);
     }
 
     @Override
@@ -303,24 +254,6 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
             return Optional.empty();
         };
-    }
-
-    /**
-     * Changing the source host resets the binlog coordinates, so for a channel without GTIDs the statement sets the
-     * executed coordinates again.
-     */
-    @Override
-    public Call detach(Step.DetachSource step) {
-        return statement(() -> {
-            Optional<ReplicationChannel> nonGtidChannel =
-                    connection.readStatus().channel(step.channel()).filter(c -> !c.usesGtid());
-            connection.changeSource(
-                    step.channel(),
-                    new SourceChange(
-                            step.source().detached(),
-                            nonGtidChannel.isPresent() ? Positioning.FILE_AND_POSITION : Positioning.UNCHANGED,
-                            nonGtidChannel.map(ReplicationChannel::executedCoordinates)));
-        });
     }
 
     @Override
@@ -367,42 +300,6 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                         results.correlationCache(),
                         tasks)
                 .run();
-    }
-
-    @Override
-    public Call returnToSource(ReturnToSource step) {
-        return () -> {
-            Optional<ReplicationChannel> currentChannel =
-                    connection.readStatus().channel(step.channel());
-            if (currentChannel.filter(c -> c.source().equals(step.source())).isPresent()) {
-                return Optional.empty();
-            }
-            Optional<String> rejectionReason = currentChannel.flatMap(channel -> checkNothingApplied(step, channel));
-            if (rejectionReason.isPresent()) {
-                return rejectionReason;
-            }
-            Optional<BinlogCoordinates> binlogCoordinates = results.resolve(step.position());
-            if (binlogCoordinates.isEmpty()) {
-                return unknownCoordinatesError(step.position());
-            }
-            connection.changeSource(
-                    step.channel(), new SourceChange(step.source(), Positioning.FILE_AND_POSITION, binlogCoordinates));
-            return Optional.empty();
-        };
-    }
-
-    /**
-     * Returns an error if the replica has applied events from its new source. The replica must not be moved back then,
-     * because its former source would send those events again.
-     */
-    private Optional<String> checkNothingApplied(ReturnToSource step, ReplicationChannel currentChannel) {
-        return results.startCoordinatesOf(step.key())
-                .filter(startCoordinates -> !startCoordinates.equals(currentChannel.executedCoordinates()))
-                .map(startCoordinates -> "it has since applied the binary log of " + currentChannel.source() + " from "
-                        + startCoordinates + " to "
-                        + currentChannel.executedCoordinates() + ", and would apply those changes a second time from "
-                        + step.source()
-                        + ", so it is not moved back");
     }
 
     @Override

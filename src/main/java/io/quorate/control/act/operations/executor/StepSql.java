@@ -97,7 +97,7 @@ final class StepSql implements Step.Visitor<List<String>> {
     public List<String> changeSource(Step.ChangeSource step) {
         SourceChange change = new SourceChange(
                 sourceNames.apply(step.source()),
-                StepCalls.positioning(step, channelsKeepingGtidMode),
+                SourceChangeCalls.positioning(step, channelsKeepingGtidMode),
                 step.position().map(StepSql::coordinates));
         return List.of(withPlaceholder(sql.changeSource(step.channel(), change)));
     }
