@@ -7,12 +7,8 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.RecommendedConfiguration;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,9 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * as long as the change lasts, and is delivered afterwards.
  */
 class HeldStatementIT {
-
-    private static final Pattern CHANGE =
-            Pattern.compile("SET GLOBAL |(STOP|START|RESET) (REPLICA|SLAVE)|CHANGE (MASTER|REPLICATION)");
 
     @Test
     void aFailoverFinishesAlthoughTheStatementThatOpensTheCandidateIsHeld() {
@@ -47,10 +40,8 @@ class HeldStatementIT {
             int number = 0;
             HeldRequest held;
             do {
-                AtomicInteger remaining = new AtomicInteger(++number);
-                held = new HeldRequest(request -> CHANGE.matcher(request).find()
-                        && fixture.cluster.recoveries().stream().anyMatch(RecoveryRecord::isRunning)
-                        && remaining.decrementAndGet() == 0);
+                held = HeldRequest.ofChange(
+                        ++number, () -> fixture.cluster.recoveries().stream().anyMatch(RecoveryRecord::isRunning));
                 primary = changeRoles(fixture, primary, isFailover, held);
             } while (held.text().isDone());
             assertThat(number).isGreaterThan(8);
@@ -105,14 +96,7 @@ class HeldStatementIT {
         }
         RecoveryRecord recovery = cluster.awaitRecovery(earlierCount + 1);
         held.deliver();
-        String statement = CHANGE.matcher(held.text().getNow(""))
-                .results()
-                .map(MatchResult::group)
-                .findFirst()
-                .orElse("nothing");
-        System.out.println("Held " + statement + ": the recovery took "
-                + Duration.between(recovery.startedAt(), recovery.ended().orElseThrow())
-                        .toMillis() + " ms");
+
         assertThat(recovery.result().orElseThrow().isSuccessful())
                 .as(fixture::describe)
                 .isTrue();

@@ -2,11 +2,13 @@ package io.quorate.bench;
 
 import io.quorate.app.WriteLoad;
 import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxException;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TopologyBuilder;
 import io.quorate.model.InstanceKey;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,7 +41,11 @@ final class FailingCluster implements AutoCloseable {
     record Failover(Instant signalledAt, double millisToWritable, double millisToReplicated, double cpuMillis) {}
 
     FailingCluster(Sandbox sandbox, ServerDistribution distribution) {
-        servers = sandbox.topology(distribution).replicas(REPLICAS).start();
+        this(sandbox.topology(distribution));
+    }
+
+    FailingCluster(TopologyBuilder topology) {
+        servers = topology.replicas(REPLICAS).start();
         primary = servers.primary();
         primary.execute(
                 "GRANT INSERT ON mysql.plugin TO quorate@'%'",
@@ -47,6 +53,15 @@ final class FailingCluster implements AutoCloseable {
                 "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
                 "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
                 "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
+    }
+
+    /** The servers must be behind relays. */
+    void hold(HeldRequest request) {
+        servers.servers().forEach(server -> server.link().orElseThrow().hold(request));
+    }
+
+    SandboxServer primaryServer() {
+        return primary;
     }
 
     InstanceKey primary() {

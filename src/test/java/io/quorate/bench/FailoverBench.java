@@ -1,5 +1,6 @@
 package io.quorate.bench;
 
+import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -63,6 +64,12 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(names = "--lossless", description = "Set Durability to lossless, so that Quorate manages semi-sync.")
     boolean isLossless;
 
+    @Option(
+            names = "--lost",
+            description =
+                    "Also run one failover for each of this many changing statements, and lose that statement in a relay.")
+    int lostStatements;
+
     private final Map<String, List<Double>> results = new TreeMap<>();
 
     private FailoverBench() {}
@@ -77,7 +84,10 @@ public final class FailoverBench implements Callable<Integer> {
         Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, "
                 + (isLossless ? "lossless durability" : "default settings"));
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                FailingCluster cluster = new FailingCluster(sandbox, distribution)) {
+                FailingCluster cluster = new FailingCluster(
+                        lostStatements > 0
+                                ? sandbox.topology(distribution).behindStallableLinks()
+                                : sandbox.topology(distribution))) {
             for (int round = 0; round < rounds; round++) {
                 for (Path installation : installations) {
                     for (int nodeCount : nodeCounts) {
@@ -109,6 +119,20 @@ public final class FailoverBench implements Callable<Integer> {
                         nodeCount + "-node SIGKILL " + (run == 0 ? "cold" : "warm"),
                         installation,
                         cluster.failPrimary(SandboxServer::kill, nodes));
+            }
+            for (int statement = 1; statement <= lostStatements; statement++) {
+                SandboxServer failed = cluster.primaryServer();
+                HeldRequest lost = HeldRequest.ofChange(statement, () -> !failed.isRunning());
+                FailingCluster.Failover failover = cluster.failPrimary(
+                        primary -> {
+                            cluster.hold(lost);
+                            primary.kill();
+                        },
+                        nodes);
+                lost.deliver();
+                if (lost.text().isDone()) {
+                    recordResult(nodeCount + "-node SIGKILL with a lost statement", installation, failover);
+                }
             }
             if (includesHungPrimary) {
                 recordResult(

@@ -3,13 +3,19 @@ package io.quorate.demo.sandbox;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * One unencrypted request that a {@link StallableLink} holds back. The server keeps the session even if the client closes it,
  * because the close is queued behind the request. Several links can share an instance. Thread-safe.
  */
 public final class HeldRequest {
+
+    private static final Pattern CHANGE =
+            Pattern.compile("SET GLOBAL |(STOP|START|RESET) (REPLICA|SLAVE)|CHANGE (MASTER|REPLICATION)");
 
     private final Predicate<String> condition;
     private final CompletableFuture<String> text = new CompletableFuture<>();
@@ -18,6 +24,13 @@ public final class HeldRequest {
     /** @param condition tested with each request until one matches */
     public HeldRequest(Predicate<String> condition) {
         this.condition = condition;
+    }
+
+    /** Holds the changing statement with this number, from 1. Only those that arrive while the condition holds are counted. */
+    public static HeldRequest ofChange(int number, BooleanSupplier isCounted) {
+        AtomicInteger remaining = new AtomicInteger(number);
+        return new HeldRequest(request ->
+                CHANGE.matcher(request).find() && isCounted.getAsBoolean() && remaining.decrementAndGet() == 0);
     }
 
     /** Completes when a request has matched. */

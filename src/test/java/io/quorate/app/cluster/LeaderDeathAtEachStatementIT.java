@@ -7,8 +7,6 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The leader's process is killed as each changing statement of a failover or takeover reaches its server. */
 @Tag("long")
 class LeaderDeathAtEachStatementIT {
-
-    private static final Pattern CHANGE =
-            Pattern.compile("SET GLOBAL |(STOP|START|RESET) (REPLICA|SLAVE)|CHANGE (MASTER|REPLICATION)");
 
     /** The statements are shared among this many invocations, so that each stays short. */
     private static final int PARTS = Integer.getInteger("quorate.statementParts", 5);
@@ -55,9 +50,7 @@ class LeaderDeathAtEachStatementIT {
         SandboxServer primary = cluster.writableServer().orElseThrow();
         ClusterNode leader = cluster.nodes.leader();
         long earlierRecovery = cluster.lastRecovery();
-        AtomicInteger remaining = new AtomicInteger(statement);
-        HeldRequest held =
-                new HeldRequest(request -> CHANGE.matcher(request).find() && remaining.decrementAndGet() == 0);
+        HeldRequest held = HeldRequest.ofChange(statement, () -> true);
         cluster.hold(held);
         if (isFailover) {
             cluster.killPrimary(primary);
