@@ -384,6 +384,7 @@ class ClusterConvergenceTest {
 
             script.restart("db2", /* isWritable= */ false, 0);
 
+            sim.sleep(SEVERAL_PROBES.multipliedBy(2));
             assertThat(script.commit("db1").wasAcknowledgedByReplicas()).isTrue();
         });
     }

@@ -57,7 +57,7 @@ public record ClusterIntent(
     }
 
     public ClusterIntent without(Collection<InstanceKey> keys) {
-        return edited(primary, all -> keys.forEach(all::remove));
+        return edited(primary, all -> all.keySet().removeAll(keys));
     }
 
     public ClusterIntent withRequired(Optional<RequiredGtids> gtids) {

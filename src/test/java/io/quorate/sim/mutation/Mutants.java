@@ -34,10 +34,7 @@ public final class Mutants {
                     "A failover changes servers before its intent is in the Raft log",
                     Invariant.INTENT,
                     6,
-                    new Patch(
-                            FAILOVER,
-                            "FailoverAborted.throwIfInterrupted(tasks.await(intentWriter.committed()));",
-                            "")),
+                    new Patch(FAILOVER, "FailoverAborted.throwIfInterrupted(intentWriter.awaitCommit());", "")),
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,
@@ -61,9 +58,9 @@ public final class Mutants {
                     Invariant.CONVERGENCE,
                     218,
                     new Patch(
-                            "control/act/recovery/run/failover/FailoverUndo",
-                            "if (aborted.undo().restartsReplicas()) {",
-                            "if (false) {")),
+                            "control/act/recovery/plan/converge/ThreadStart",
+                            "if (!startsIo && !startsSql) {",
+                            "if (isBack || (!startsIo && !startsSql)) {")),
             new Mutant(
                     "A takeover does not set the primary read-only",
                     Invariant.SINGLE_WRITER,
