@@ -390,7 +390,7 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110})
+    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717})
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
     }

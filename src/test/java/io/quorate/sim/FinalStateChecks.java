@@ -375,6 +375,7 @@ final class FinalStateChecks {
         for (Write write : acknowledgedWrites) {
             if (!primary.hasRowOf(write)
                     && !isLossReported(write)
+                    && !LosslessChecks.wasAcknowledgedByLostReplicas(simulation, cluster, write)
                     && !write.receivers().stream()
                             .allMatch(host -> faults.wasImpaired(simulation.server(host), write.loggedAtNanos()))) {
                 throw new InvariantViolation(

@@ -73,7 +73,7 @@ final class LosslessChecks implements SimRaft.Listener {
     }
 
     /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
-    private boolean wasAcknowledgedByLostReplicas(Write write) {
+    static boolean wasAcknowledgedByLostReplicas(Simulation sim, CheckedCluster cluster, Write write) {
         return cluster.recoveries().stream()
                 .filter(recovery -> write.receivers().stream()
                         .allMatch(host -> sim.faults()
@@ -117,7 +117,7 @@ final class LosslessChecks implements SimRaft.Listener {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
-                    && !wasAcknowledgedByLostReplicas(write)
+                    && !wasAcknowledgedByLostReplicas(sim, cluster, write)
                     && !isToleratedAndReported(write)) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,

@@ -78,6 +78,9 @@ final class ReplicaReconnect {
     private volatile boolean isUnfinished;
     private volatile boolean isSwitchingThread;
 
+    /** Whether this reconnect has stored the tag or acted on it. Another leader may have stored one meanwhile. */
+    private boolean ownsTag;
+
     ReplicaReconnect(
             ServerGateways gateways,
             ReplicatedLog log,
@@ -124,7 +127,10 @@ final class ReplicaReconnect {
             ForcedReconnect.Result result = attempt();
             // Only the leader deletes the reconnect tag. On any other node, the tag may belong to a reconnect that the
             // leader is running.
-            if (!isUnfinished && log.leadership().isLeader() && storedIntent().isPresent()) {
+            if (ownsTag
+                    && !isUnfinished
+                    && log.leadership().isLeader()
+                    && storedIntent().isPresent()) {
                 // If this fails, the leader finds the tag and tries again.
                 commit(new MetadataChange.DeleteTag(key, ReconnectIntent.TAG));
             }
@@ -148,6 +154,7 @@ final class ReplicaReconnect {
     private ForcedReconnect.Result attempt() throws ServerException {
         replica().restoreNetTimeout();
         Optional<ReconnectIntent> interruptedIntent = storedIntent();
+        ownsTag |= interruptedIntent.isPresent();
         // The other process's STOP REPLICA outlives that process. If it ends between these reads, the channel shows
         // that.
         boolean isStopPending = interruptedIntent.isPresent()
@@ -307,7 +314,8 @@ final class ReplicaReconnect {
     }
 
     private boolean storeIntent(ReconnectIntent intent) {
-        return commit(new MetadataChange.PutTag(key, ReconnectIntent.TAG, intent.text()));
+        ownsTag = commit(new MetadataChange.PutTag(key, ReconnectIntent.TAG, intent.text()));
+        return ownsTag;
     }
 
     /** Proposes the change and waits briefly. Returns true only if the change is known to be committed. */
