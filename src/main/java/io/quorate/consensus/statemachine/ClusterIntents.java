@@ -91,9 +91,16 @@ public record ClusterIntents(SortedMap<InstanceKey, ClusterIntent> byPrimary) {
                 intent.isEmpty() ? indexed().minus(intent.primary()) : indexed().plus(intent.primary(), intent));
     }
 
-    /** Adopts a change of primary that no recovery has published. */
+    /** Adopts a change of primary that no recovery has published. A candidate takes all servers of its recovery along. */
     ClusterIntents withPrimaryChanged(InstanceKey from, InstanceKey to) {
-        return changed(ofPrimary(from), intent -> intent.withPrimary(to, /* uid= */ ""));
+        return changed(
+                ofPrimary(from),
+                intent -> intent.withPrimary(
+                        to,
+                        intent.server(to)
+                                .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE)
+                                .map(ServerIntent::recoveryUid)
+                                .orElse("")));
     }
 
     /** @param settled the servers whose entries the recovery has reached or given up */

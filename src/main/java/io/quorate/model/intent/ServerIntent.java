@@ -10,6 +10,7 @@ import io.quorate.model.ServerIdentity;
 import io.quorate.model.ThreadState;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -113,8 +114,8 @@ public record ServerIntent(
     }
 
     /** Every source that Quorate has found on the server, or may have given it. */
-    public SortedSet<InstanceKey> knownSources() {
-        SortedSet<InstanceKey> sources = new TreeSet<>(interimSources);
+    public NavigableSet<InstanceKey> knownSources() {
+        NavigableSet<InstanceKey> sources = new TreeSet<>(interimSources);
         previousSource.ifPresent(sources::add);
         wantedSource.ifPresent(sources::add);
         return sources;

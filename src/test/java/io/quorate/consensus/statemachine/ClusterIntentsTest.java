@@ -86,6 +86,19 @@ class ClusterIntentsTest {
     }
 
     @Test
+    void aRenameAloneAlsoPlacesTheOldPrimaryOfATakeoverBelowItsTarget() {
+        apply(new IntentChange.AddServerIntent(
+                PRIMARY,
+                PRIMARY,
+                ServerIntent.derived("uid", RecoveryKind.TAKEOVER, Optional.empty(), ServerIntent.Threads.BOTH)));
+
+        apply(new ClusterChange.RenameCluster(PRIMARY.toString(), CANDIDATE.toString(), ""));
+
+        assertThat(state.clusterIntents().ofPrimary(CANDIDATE).orElseThrow().wantsAsReplica(PRIMARY))
+                .isTrue();
+    }
+
+    @Test
     void anEntryThatHasChangedIsNotDropped() {
         publish();
 

@@ -75,7 +75,7 @@ final class ConvergenceAction {
     private boolean wasRunning;
 
     private boolean isReplicating;
-    private boolean hasChangedServer;
+    private int planCount;
     private int failureCount;
     private Duration retryDelay = Duration.ZERO;
 
@@ -108,9 +108,13 @@ final class ConvergenceAction {
         if (guard.rejectionReason().isPresent()) {
             return retryDelay;
         }
+        int earlierPlans = planCount;
         NextAction action = converge(repair, guard);
         if (guard.rejectionReason().isPresent()) {
             return retryDelay;
+        }
+        if (planCount > earlierPlans) {
+            backOff();
         }
         if (action instanceof RejoinBelow rejoin) {
             action = rejoin(rejoin.source());
@@ -176,11 +180,9 @@ final class ConvergenceAction {
             PlanReport report = new PlanExecutor(
                             writers, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
                     .run(plan, guard, step -> {});
-            hasChangedServer = true;
-            if (report.ranToCompletion()) {
+            planCount++;
+            if (report.ranToCompletion() && failureCount < MAX_TIMELINE_ENTRIES) {
                 report.servers().forEach(server -> server.steps().forEach(step -> journal.record(step.describe())));
-            } else {
-                backOff();
             }
             return report;
         }
@@ -196,7 +198,7 @@ final class ConvergenceAction {
                     ? new Wait(refused.refusal().message())
                     : new NeedsOperator(refused.refusal().message());
         }
-        hasChangedServer = true;
+        planCount++;
         return report instanceof OperationReport.FinishedRun run && run.isDone()
                 ? new Done()
                 : new Wait("its rejoin has failed");
@@ -216,13 +218,13 @@ final class ConvergenceAction {
                                             ? ServerStatus.Event.REJOINED
                                             : ServerStatus.Event.LOST,
                                     message));
-        } else if (hasChangedServer || !(action instanceof Done)) {
+        } else if (planCount > 0 || !(action instanceof Done)) {
             journal.record(message);
         }
         if (action instanceof Adopt) {
             RepairAudit.record(services, "adopt-change", key, message);
         } else if (action instanceof Done
-                && hasChangedServer
+                && planCount > 0
                 && entry.wantedSource().isPresent()
                 && (entry.isRollback() || entry.role() == Role.CANDIDATE)) {
             RepairAudit.record(services, "undo-recovery", key, message);

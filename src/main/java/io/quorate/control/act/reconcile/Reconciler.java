@@ -203,7 +203,7 @@ public final class Reconciler {
 
     private SortedSet<InstanceKey> serversWithUnfinishedWork(ReplicatedState state) {
         SortedSet<InstanceKey> keys = new TreeSet<>();
-        state.clusterIntents().unfinishedServers().forEach(keys::add);
+        keys.addAll(state.clusterIntents().unfinishedServers().toList());
         statuses.of(state).all().stream()
                 .filter(ServerStatus::isRepointPending)
                 .forEach(status -> keys.add(status.key()));

@@ -45,6 +45,9 @@ public final class Convergence {
         if (input.blockage().equals(Optional.of(Blockage.STOP_PENDING))) {
             return new Wait(Blockage.STOP_PENDING.describe());
         }
+        if (entry.role() == Role.PRIMARY && input.intent().primary().equals(input.key())) {
+            return new NextAction.Done();
+        }
         if (entry.wantedSource().isEmpty()) {
             return new SourceRemoval(input).next();
         }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.WriteRequirements;
@@ -108,8 +109,12 @@ final class FailoverUndo {
 
     /** Without this record, the successor's last probe would make it a replica, which no failover replaces. */
     private RecoveryRecord.Result recordSuccessor(InstanceKey successor) {
+        // A second publication would name this attempt's last candidate in the intent.
+        boolean isPublished = context.intent().current().primary().equals(successor);
         context.propose(new PromotionChanges(request, context.policy())
-                .forFailover(successor, Optional.empty(), context.services()));
+                .forFailover(successor, Optional.empty(), context.services()).stream()
+                        .filter(change -> !(isPublished && change instanceof RecoveryChange.PublishSuccessor))
+                        .toList());
         state.progress.lostReplicas().remove(successor);
         return state.progress.failureResult(
                 successor, HookContexts.aliasOf(request.topology().member(successor)));
