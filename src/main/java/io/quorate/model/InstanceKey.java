@@ -21,6 +21,9 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     /** MySQL's registered port, and {@code DefaultInstancePort}'s default. */
     public static final int DEFAULT_PORT = 3306;
 
+    /** The address of a channel that only holds an account. A server with such a channel is no replica. */
+    public static final InstanceKey NO_SOURCE = new InstanceKey("_", DEFAULT_PORT);
+
     private static final String DETACHED_PREFIX = "//";
     private static final Pattern HOST_PORT = Pattern.compile("([^:]+):([0-9]{1,9})");
     private static final Pattern HOST = Pattern.compile("[^:]+");

@@ -390,7 +390,34 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717})
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aCandidateKeepsTheOnlyAccountUntilItIsThePrimary(Flavor flavor, boolean primaryReturns) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.servers().forEach(SimServer::hideReplicationAccount);
+            script.start();
+            script.loseServerAt("db2", Kind.MAKE_WRITABLE);
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.crashLeader();
+            sim.faults().endOutage("db2");
+
+            if (primaryReturns) {
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+                script.awaitCluster("db1", "db2");
+            } else {
+                sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), script::crashLeader);
+                script.awaitCluster("db2");
+                sim.await(
+                        "the reset",
+                        () -> sim.server("db2").instance().channels().isEmpty());
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314})
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
     }

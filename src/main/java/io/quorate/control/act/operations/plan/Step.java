@@ -401,6 +401,9 @@ public sealed interface Step
 
         @Override
         public String describe() {
+            if (source.equals(InstanceKey.NO_SOURCE)) {
+                return "remove its source, and keep its replication account" + channelSuffix(channel);
+            }
             return "replicate from " + source + channelSuffix(channel)
                     + position.map(p -> " starting at " + p.describe()).orElse(", by GTID");
         }

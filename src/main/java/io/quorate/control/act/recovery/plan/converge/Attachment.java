@@ -117,12 +117,15 @@ final class Attachment {
                 || input.others().probe(wanted).isPresent()) {
             return rejoin();
         }
-        Optional<Step> account = accountStep(channel.get());
-        if (account.isEmpty()) {
+        Optional<Step> account = hasAccount(server) ? Optional.empty() : accountStep(channel.get());
+        if (account.isEmpty() && !hasAccount(server)) {
             return new Wait("no replication account is known; set ReplicationUser and ReplicationPassword");
         }
         List<Step> steps = new ArrayList<>(new CandidateSettings(input).restoreSteps());
-        steps.add(account.get());
+        if (!server.channels().isEmpty()) {
+            steps.add(new Step.StopReplication(key, channel.get().name(), Step.Threads.BOTH));
+        }
+        account.ifPresent(steps::add);
         steps.addAll(changeSource(channel.get()));
         return new ThreadStart(input).after(steps, channel.get().name(), wanted);
     }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Disconnects the target of a takeover from the old primary. Until then the two look like co-primaries, and neither is
+ * Resets the replication of a new primary. Until then, the target of a takeover and the old primary look like co-primaries, and neither is
  * recovered or repaired as what it is.
  */
 record SourceRemoval(ConvergenceInput input) {
@@ -31,6 +31,15 @@ record SourceRemoval(ConvergenceInput input) {
     NextAction next() {
         ServerIntent entry = input.entry();
         Instance target = input.server();
+        for (ReplicationChannel channel : target.channels()) {
+            if (entry.isOfFailover() && channel.source().equals(InstanceKey.NO_SOURCE)) {
+                return Run.of(
+                        List.of(
+                                new Step.StopReplication(input.key(), channel.name(), Step.Threads.BOTH),
+                                new Step.ResetReplication(input.key(), channel.name())),
+                        /* isLast= */ true);
+            }
+        }
         if (entry.kind() != RecoveryKind.TAKEOVER
                 || entry.role() != Role.CANDIDATE
                 || target.channel().isEmpty()) {

@@ -24,6 +24,9 @@ final class ChosenCandidate {
     /** Whether an interrupted recovery has chosen this candidate and reset its replication. */
     boolean isInherited;
 
+    /** Whether its reset is still to come; see {@link DeferredReset}. */
+    boolean keepsChannel;
+
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executedGtids = Optional.empty();
 

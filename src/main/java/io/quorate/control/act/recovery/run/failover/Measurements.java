@@ -91,8 +91,9 @@ final class Measurements {
             Measurement measurement, ServerStepsReport failedSteps, PlanReport promotionReport) {
         String reason = failedSteps.describeState();
         boolean isReset = promotionReport.servers().stream()
-                .anyMatch(server ->
-                        server.key().equals(failedSteps.key()) && server.hasCompleted(Step.ResetReplication.class));
+                .anyMatch(server -> server.key().equals(failedSteps.key())
+                        && server.steps().stream()
+                                .anyMatch(step -> step.outcome().isSuccessful() && removesSource(step.step())));
         // A candidate that only hung in STOP REPLICA still has its transactions, so it is excluded from promotion but
         // not counted as unreachable. The failover finds out whether it answers when it reads the replicas again.
         boolean isLost = isReset
@@ -104,5 +105,10 @@ final class Measurements {
         return isLost
                 ? measurement.withFailure(failedSteps.key(), reason)
                 : measurement.withExcludedCandidate(failedSteps.key(), reason);
+    }
+
+    private static boolean removesSource(Step step) {
+        return step instanceof Step.ResetReplication
+                || (step instanceof Step.ChangeSource change && change.source().equals(InstanceKey.NO_SOURCE));
     }
 }

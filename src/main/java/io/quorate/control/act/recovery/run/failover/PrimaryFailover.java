@@ -419,7 +419,7 @@ public final class PrimaryFailover implements Procedure {
         }
         awaitIntent();
         FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
-        List<Step> steps = candidate.plan.promotion().steps();
+        List<Step> steps = DeferredReset.apply(candidate.plan.promotion().steps(), candidate, state.failure.topology());
         int stopCount = (int)
                 steps.stream().takeWhile(Step.StopReplication.class::isInstance).count();
         if (!candidateSteps.promote(candidate, steps.subList(0, stopCount))) {
@@ -451,7 +451,7 @@ public final class PrimaryFailover implements Procedure {
         new IndirectReplicas(context, planner, state).addToIntent(candidate.key());
         ProcedureResult repointResult = new Repointing(
                         context, planner, state.progress, state.failure, candidate.plan, state.measurement)
-                .run(candidate.executedGtids.filter(gtids -> candidate.restartLoss.isEmpty()));
+                .run(candidate);
         undo.tagResetCandidates();
         LossReport losses = new LossReport(context, state.failure, candidate);
         losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));

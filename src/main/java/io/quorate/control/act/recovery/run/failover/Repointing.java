@@ -88,8 +88,9 @@ final class Repointing {
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
     }
 
-    /** @param held the successor's transactions; empty if the required GTIDs are to stay */
-    ProcedureResult run(Optional<GtidSet> held) {
+    ProcedureResult run(ChosenCandidate candidate) {
+        // A successor that has lost transactions must not lower the required GTIDs.
+        Optional<GtidSet> held = candidate.executedGtids.filter(gtids -> candidate.restartLoss.isEmpty());
         context.record(successor + " is promoted");
         switchProxies();
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
@@ -118,6 +119,14 @@ final class Repointing {
                 moveOutcome.report().then(convergence), moveOutcome.deferred().keySet());
         classifyUnmovedReplicas(moveOutcome);
 
+        if (candidate.keepsChannel) {
+            new RecoveryConvergence(context, context.guard(), failure.failed()::equals)
+                    .run(List.of(successor))
+                    .errors()
+                    .forEach(context::record);
+        } else {
+            context.intent().settle(List.of(successor));
+        }
         settle();
         recordOutcome();
         rememberPromotionPoint();
@@ -289,11 +298,8 @@ final class Repointing {
     private void settle() {
         context.intent()
                 .settle(Stream.concat(
-                                Stream.of(successor),
-                                Stream.concat(
-                                        plan.repointing().servers().stream(),
-                                        plan.lostReplicas().keySet().stream()
-                                                .filter(measurement.positions()::containsKey)))
+                                plan.repointing().servers().stream(),
+                                plan.lostReplicas().keySet().stream().filter(measurement.positions()::containsKey))
                         .filter(key -> !pendingRetries.containsKey(key))
                         .toList());
     }

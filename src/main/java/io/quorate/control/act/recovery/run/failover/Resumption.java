@@ -122,6 +122,8 @@ final class Resumption {
                         state.acknowledgers.read(chosenSuccessor.get())));
         promotedCandidate.executedGtids = successor.gtid().executed();
         promotedCandidate.restartLoss = restartLoss;
+        promotedCandidate.keepsChannel =
+                !successor.isReplica() && !successor.channels().isEmpty();
         promotedCandidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
         restartLoss.ifPresent(context::record);
         return Optional.of(promotedCandidate);

@@ -29,11 +29,17 @@ class ConvergenceTest {
             Run   | db1 primary refused;+ db3 stopped
             Adopt | db1 primary;+ db2;  + db3 stopped
             Adopt | db3 primary read-only
-            Wait  | mariadb;db1 primary refused gtid=0-1-9;+ db3 stopped gtid=0-1-5 retrieved=0-1-9
-            Wait  | mariadb;db1 primary gtid=0-1-7;+ db3 stopped gtid=0-1-5 retrieved=0-1-9
-            Run   | mariadb;db1 primary gtid=0-1-9;+ db3 stopped gtid=0-1-5 retrieved=0-1-9
             """)
-    void aRollbackKeepsRelayLogsAndAnOperatorsChanges(String action, String topology) {
+    void aRollbackKeepsAnOperatorsChanges(String action, String topology) {
+        assertThat(next(topology, ROLLBACK).getClass().getSimpleName()).isEqualTo(action);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Wait, refused gtid=0-1-9", "Wait, gtid=0-1-7", "Run, gtid=0-1-9"})
+    void mariaDbDiscardsARelayLogOnlyIfItsSourceCanSendItAgain(String action, String source) {
+        String topology = "db1 primary mariadb binlog=bin.000003:500 " + source
+                + ";+ db3 stopped mariadb gtid=0-1-5 retrieved=0-1-9 exec=bin.000003:200";
+
         assertThat(next(topology, ROLLBACK).getClass().getSimpleName()).isEqualTo(action);
     }
 
