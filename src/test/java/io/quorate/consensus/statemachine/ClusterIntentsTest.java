@@ -80,7 +80,7 @@ class ClusterIntentsTest {
 
         assertThat(state.clusterIntents().byPrimary()).containsOnlyKeys(CANDIDATE);
         ClusterIntent intent = state.clusterIntents().ofPrimary(CANDIDATE).orElseThrow();
-        assertThat(intent.servers().get(REPLICA).wantedSource()).contains(CANDIDATE);
+        assertThat(intent.server(REPLICA).orElseThrow().wantedSource()).contains(CANDIDATE);
         assertThat(intent.wantsAsReplica(CANDIDATE)).isFalse();
         assertThat(intent.required().map(RequiredGtids::gtids)).contains("0-1-5");
     }
