@@ -1,12 +1,56 @@
 package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
 class ExpectedFailuresTest {
+
+    @Test
+    void withoutNamedLocksAStatementStillTakesEffectLate() {
+        assertThatThrownBy(() -> Simulation.run(sim -> {
+                    sim.network().disableNamedLocks();
+                    sim.network().setStatementDelay(Duration.ofSeconds(20));
+                    sim.addCluster("db1", "db2");
+                    sim.start();
+                    sim.faults()
+                            .beforeStatement(
+                                    statement -> true,
+                                    () -> sim.faults()
+                                            .runAfter(
+                                                    Duration.ofMillis(1),
+                                                    () -> sim.faults().crashLeader(Duration.ofSeconds(1))));
+                    sim.faults().onStatement(statement -> true, StatementOutcome.DELAY);
+
+                    sim.faults().kill("db1");
+                    sim.sleep(Duration.ofMinutes(1));
+                }))
+                .rootCause()
+                .hasMessageStartingWith("LATE_STATEMENT");
+    }
+
+    @Test
+    void aMariaDbReplicaThatConnectsToAHungPrimaryStillDelaysTheFailover() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2");
+            sim.start();
+            sim.faults().kill("db2");
+            sim.faults().beginOutage("db1", Faults.Outage.HANG);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(45)))
+                    .isFalse();
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(5)))
+                    .isTrue();
+        });
+    }
 
     @Test
     void aReplicaThatOnlyFollowersReachIsStillNotPromoted() {

@@ -25,8 +25,7 @@ record SimSessionCommands(Connection connection, ServerSession session, boolean 
 
     @Override
     public boolean mark() throws ServerException {
-        roundTrip();
-        session.isMarked = true;
+        session.isMarked = roundTrip().network.hasNamedLocks;
         return true;
     }
 
