@@ -97,7 +97,7 @@ public final class Mutants {
             new Mutant(
                     "An interrupted recovery is not resumed",
                     Invariant.RECOVER,
-                    76,
+                    11,
                     new Patch(
                             "control/act/recovery/run/control/InterruptedRecoveries", "resume.accept(recovery);", "")),
             new Mutant(
@@ -149,7 +149,7 @@ public final class Mutants {
             new Mutant(
                     "A read-only primary is not reported",
                     Invariant.OUTAGE_REPORTED,
-                    168,
+                    73,
                     new Patch(
                             "health/findings/ServerRules", "readOnlyPrimary(instance).ifPresent(findings::add);", "")),
             new Mutant(
