@@ -6,10 +6,13 @@ import io.quorate.consensus.raft.core.log.Bytes;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.KeyValueChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A change that has passed a trial run of encoding, decoding and applying. The trial run is needed because a committed
@@ -88,9 +91,8 @@ public record ValidatedChange(Change change, Bytes encoded) {
         byte[] snapshot =
                 StateCodec.encode(change.applyTo(ReplicatedState.EMPTY).state());
         int longestNameBytes = Math.max(StateCodec.maxNameLength(encoded), StateCodec.maxNameLength(snapshot));
-        if (change instanceof ClusterChange.RenameCluster rename) {
-            // This change has no effect on the empty state, so the new cluster name is checked separately.
-            longestNameBytes = Math.max(longestNameBytes, rename.to().getBytes(StandardCharsets.UTF_8).length);
+        for (String name : namesForExistingClusters(change)) {
+            longestNameBytes = Math.max(longestNameBytes, name.getBytes(StandardCharsets.UTF_8).length);
         }
         if (longestNameBytes > StateCodec.MAX_NAME_BYTES) {
             throw new ChangeRejected(
@@ -98,5 +100,16 @@ public record ValidatedChange(Change change, Bytes encoded) {
                     "a name has " + longestNameBytes + " bytes and the limit is " + StateCodec.MAX_NAME_BYTES
                             + "; use a shorter name");
         }
+    }
+
+    /** The names in the changes that have no effect on the empty state. */
+    private static List<String> namesForExistingClusters(Change change) {
+        if (change instanceof ClusterChange.ApplyDeclaration declaration) {
+            return declaration.clusters().stream()
+                    .flatMap(edit -> Stream.concat(
+                            Stream.of(edit.id()), edit.putTags().stream().map(MetadataChange.PutTag::name)))
+                    .toList();
+        }
+        return change instanceof ClusterChange.RenameCluster rename ? List.of(rename.to()) : List.of();
     }
 }
