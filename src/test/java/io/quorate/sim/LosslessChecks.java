@@ -97,6 +97,15 @@ final class LosslessChecks implements SimRaft.Listener {
                         .anyMatch(result -> result.successor().isPresent() && !result.isSuccessful());
     }
 
+    /** Under a policy that allows it, the primary took a commit that reached neither its disk nor a replica. */
+    private boolean hasLostOnlyCopy(Write write, SimServer primary) {
+        return write.server() == primary
+                && write.receivers().isEmpty()
+                && !blocksWrites
+                && hasLostDataAsPrimary(primary)
+                && cluster.servers().stream().noneMatch(server -> server.hasRowOf(write));
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
@@ -118,7 +127,8 @@ final class LosslessChecks implements SimRaft.Listener {
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
-                    && !isToleratedAndReported(write)) {
+                    && !isToleratedAndReported(write)
+                    && !hasLostOnlyCopy(write, primary.get())) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,
                         primary.get().name() + " lacks " + write + ", which " + write.receivers() + " had received");
