@@ -26,6 +26,11 @@ public record ReplicationError(int number, String message) {
         };
     }
 
+    /** A lock wait timeout or a deadlock. The server has rolled the transaction back, so a restart repeats it. */
+    public boolean isLockConflict() {
+        return number == 1205 || number == 1213;
+    }
+
     @Override
     public String toString() {
         return isPresent() ? number + ": " + message : "none";

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SelectionTest {
 
     @ParameterizedTest
-    @EnumSource
-    void aDonorWhoseSqlThreadFailsEndsTheCatchUp(Flavor flavor) {
+    @CsvSource({"MYSQL, 1000, false", "MARIADB, 1000, false", "MYSQL, 2, true"})
+    void aDonorWhoseSqlThreadFailsIsRestartedOrGivenUp(Flavor flavor, int failures, boolean isComplete) {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, "best", "donor");
             sim.start();
@@ -33,7 +34,7 @@ class SelectionTest {
             sim.faults()
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.CHANGE_SOURCE,
-                            () -> sim.server("donor").setLockWaitTimeouts(1_000));
+                            () -> sim.server("donor").setLockWaitTimeouts(failures));
             sim.faults().kill("primary");
 
             RecoveryRecord recovery = cluster.awaitRecovery();
@@ -41,8 +42,8 @@ class SelectionTest {
             assertThat(durationOf(recovery)).isLessThan(Duration.ofSeconds(10));
             assertThat(recovery.successor()).contains(sim.key("best"));
             assertThat(recovery.result().orElseThrow().isSuccessful())
-                    .as("the donor's transactions are lost")
-                    .isFalse();
+                    .as("the donor's transactions are copied")
+                    .isEqualTo(isComplete);
         });
     }
 

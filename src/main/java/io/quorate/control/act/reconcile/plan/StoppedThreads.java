@@ -19,9 +19,6 @@ import java.util.regex.Pattern;
  */
 record StoppedThreads(ReplicationChannel channel, Duration uptime) {
 
-    /** A lock wait timeout and a deadlock. The server has rolled the transaction back, so a restart repeats it. */
-    private static final Set<Integer> TRANSIENT_SQL_ERRORS = Set.of(1205, 1213);
-
     /** The source refused the login for now: it had too many connections, was shutting down or was in offline mode. */
     private static final Set<Integer> TRANSIENT_LOGIN_ERRORS = Set.of(1040, 1053, 1203, 1226, 3032);
 
@@ -79,7 +76,7 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
     /** Why the SQL thread would stop again; empty if it runs or may be restarted. */
     Optional<String> lastingSqlError() {
         ReplicationError error = channel.sqlError();
-        return isSqlStopped() && error.isPresent() && !TRANSIENT_SQL_ERRORS.contains(error.number()) && !needsRefetch()
+        return isSqlStopped() && error.isPresent() && !error.isLockConflict() && !needsRefetch()
                 ? Optional.of("its SQL thread stopped with error " + error.number()
                         + ", which is not transient, and Quorate never skips a transaction")
                 : Optional.empty();

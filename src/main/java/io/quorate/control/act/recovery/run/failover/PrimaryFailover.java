@@ -65,6 +65,7 @@ public final class PrimaryFailover implements Procedure {
     private final PhaseTimer phaseTimer;
     private final FailoverState state;
     private final CandidateSteps candidateSteps;
+    private final ApplierRetry applierRetry;
     private final Resumption resumption;
     private final FailoverUndo undo;
 
@@ -81,6 +82,7 @@ public final class PrimaryFailover implements Procedure {
         this.unavailableTransactions = new UnavailableTransactions(planner);
         this.phaseTimer = new PhaseTimer(context);
         this.candidateSteps = new CandidateSteps(context, planner, state);
+        this.applierRetry = new ApplierRetry(context, state);
         this.resumption = new Resumption(context, planner, intentWriter, state, candidateSteps);
         this.undo = new FailoverUndo(context, state, livePrimary, phaseTimer);
     }
@@ -225,7 +227,8 @@ public final class PrimaryFailover implements Procedure {
             state.measurement =
                     state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement)
-                || new IndirectReplicas(context, planner, state).addToFreeze());
+                || new IndirectReplicas(context, planner, state).addToFreeze()
+                || applierRetry.run());
         state.measurement = AcknowledgerRecheck.run(context, state.failure, state.measurement);
     }
 
