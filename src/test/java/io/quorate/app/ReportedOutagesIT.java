@@ -102,9 +102,9 @@ class ReportedOutagesIT {
     @Test
     void thePrimaryIsOutOfConnectionsAndThenReadOnly() throws SQLException {
         start();
-        shop.db(1).execute("SET GLOBAL max_connections = 10");
         List<Connection> leaked = new ArrayList<>();
         try (Connection administrator = shop.db(1).connect()) {
+            execute(administrator, "SET GLOBAL max_connections = 10");
             shop.await("refused clients are critical", () -> {
                 try {
                     leaked.add(ConcurrentWriters.connect(shop.db(1)));
