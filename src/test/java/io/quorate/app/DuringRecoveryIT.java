@@ -71,7 +71,11 @@ class DuringRecoveryIT {
     @EachVersion
     void thePrimaryKeepsItsRoleIfItRestartsWhileTheIoThreadsAreStopped(ServerDistribution distribution)
             throws SQLException {
-        try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2));
+        HookGate gate = new HookGate(folder);
+        try (FailoverFixture fixture = FailoverFixture.start(
+                        distribution,
+                        builder -> builder.replicas(2),
+                        Map.of("PreFailoverProcesses", List.of(gate.command())));
                 SplitBrainMonitor monitor =
                         SplitBrainMonitor.start(fixture.servers().servers())) {
             SandboxServer mostAdvancedReplica = fixture.server("replica2");
@@ -83,6 +87,8 @@ class DuringRecoveryIT {
                 receiveWithoutApplying(fixture, mostAdvancedReplica, statement);
                 primary.kill();
                 fixture.server("replica1").replication().start();
+                gate.awaitStarted();
+                gate.open();
                 awaitIoThreadStopped(mostAdvancedReplica);
                 primary.start();
 
