@@ -70,7 +70,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void reportsTheReplicasOfACandidateThatDiesDuringItsPromotion() {
+    void repointsTheReplicasOfACandidateThatDiesDuringItsPromotion() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -85,7 +85,7 @@ class CompoundFaultTest {
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("db3"));
-            assertThat(recovery.result().orElseThrow().errors()).anyMatch(error -> error.contains("db4:3306"));
+            assertThat(sim.server("db4").instance().upstream()).contains(sim.key("db3"));
             sim.settle();
         });
     }
@@ -248,9 +248,12 @@ class CompoundFaultTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFailoverIsUnsuccessfulIfTheLastCommitsAreOnlyOnAReplicaOfTheFailedCandidate(boolean candidateRestarts) {
+    @Test
+    void theLastCommitsAreCopiedFromAReplicaOfTheFailedCandidate() {
+        failCandidateThatHasAReplica(/* candidateRestarts= */ false, /* isComplete= */ true);
+    }
+
+    static void failCandidateThatHasAReplica(boolean candidateRestarts, boolean isComplete) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -270,7 +273,11 @@ class CompoundFaultTest {
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("db3"));
-            assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
+            assertThat(recovery.result().orElseThrow().isSuccessful()).isEqualTo(isComplete);
+            assertThat(sim.network().writes().stream()
+                            .filter(sim.server("db4")::hasRowOf)
+                            .allMatch(sim.server("db3")::hasRowOf))
+                    .isEqualTo(isComplete);
         });
     }
 

@@ -13,6 +13,11 @@ import org.junit.jupiter.api.Test;
 class ExpectedFailuresTest {
 
     @Test
+    void whatARestartedCandidateHasLostIsStillNotCopiedFromItsReplica() {
+        CompoundFaultTest.failCandidateThatHasAReplica(/* candidateRestarts= */ true, /* isComplete= */ false);
+    }
+
+    @Test
     void aReplicaThatIsStartedByHandDuringAFailoverStillEndsStopped() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
