@@ -462,14 +462,14 @@ class ReplicationRepairTest {
     }
 
     @Test
-    void startsAReplicaThatAnInterruptedRetryOfTheFailoverLeftStopped() {
+    void anInterruptedRetryOfTheFailoverNeedsNoRepair() {
         Simulation.run(sim -> {
             RepairScript script = RepairScript.start(sim, Flavor.MYSQL);
             sim.faults().beginOutage("db3", Outage.ISOLATE);
             sim.sleep(Duration.ofSeconds(10));
             sim.faults().kill("db1");
             sim.awaitRecovery();
-            // The replica reconnects, so no error shows the next leader that the I/O thread should run.
+            // The replica reconnects, so only the intent shows the next leader that the I/O thread should run.
             sim.faults().endOutage("db1");
             sim.faults()
                     .beforeStatement(
@@ -478,9 +478,9 @@ class ReplicationRepairTest {
             sim.faults().endOutage("db3");
             sim.await("the repoint", () -> sim.server("db3").source().equals(Optional.of(sim.key("db2"))));
 
-            script.awaitRepaired("db3");
+            sim.await("replication", sim.server("db3")::isReplicating);
 
-            assertThat(audits(sim)).hasSize(1);
+            assertThat(audits(sim)).isEmpty();
         });
     }
 
