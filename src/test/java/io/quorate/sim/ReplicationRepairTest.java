@@ -464,7 +464,7 @@ class ReplicationRepairTest {
     @Test
     void anInterruptedRetryOfTheFailoverNeedsNoRepair() {
         Simulation.run(sim -> {
-            RepairScript script = RepairScript.start(sim, Flavor.MYSQL);
+            RepairScript.start(sim, Flavor.MYSQL);
             sim.faults().beginOutage("db3", Outage.ISOLATE);
             sim.sleep(Duration.ofSeconds(10));
             sim.faults().kill("db1");
