@@ -248,12 +248,9 @@ class CompoundFaultTest {
         });
     }
 
-    @Test
-    void theLastCommitsAreCopiedFromAReplicaOfTheFailedCandidate() {
-        failCandidateThatHasAReplica(/* candidateRestarts= */ false, /* isComplete= */ true);
-    }
-
-    static void failCandidateThatHasAReplica(boolean candidateRestarts, boolean isComplete) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastCommitsAreCopiedFromAReplicaOfTheFailedCandidate(boolean candidateRestarts) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
@@ -273,11 +270,11 @@ class CompoundFaultTest {
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("db3"));
-            assertThat(recovery.result().orElseThrow().isSuccessful()).isEqualTo(isComplete);
+            assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
             assertThat(sim.network().writes().stream()
                             .filter(sim.server("db4")::hasRowOf)
                             .allMatch(sim.server("db3")::hasRowOf))
-                    .isEqualTo(isComplete);
+                    .isTrue();
         });
     }
 
@@ -335,7 +332,7 @@ class CompoundFaultTest {
     }
 
     @Test
-    void aResumedFailoverReportsStoppedReplicasIfTheSuccessorIsUnreachable() {
+    void aResumedFailoverStartsTheRepointedReplicasIfTheSuccessorIsUnreachable() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults().beforeStatement(statementOn("db3", Kind.START_REPLICATION), () -> {
@@ -345,8 +342,9 @@ class CompoundFaultTest {
 
             sim.faults().kill("db1");
 
-            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
-                    .containsExactly(sim.key("db3"));
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            assertThat(sim.server("db3").instance().channel().orElseThrow().isStoppedByOperator())
+                    .isFalse();
         });
     }
 

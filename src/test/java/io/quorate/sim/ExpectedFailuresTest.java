@@ -3,7 +3,6 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
@@ -11,30 +10,6 @@ import org.junit.jupiter.api.Test;
 
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
 class ExpectedFailuresTest {
-
-    @Test
-    void whatARestartedCandidateHasLostIsStillNotCopiedFromItsReplica() {
-        CompoundFaultTest.failCandidateThatHasAReplica(/* candidateRestarts= */ true, /* isComplete= */ false);
-    }
-
-    @Test
-    void aReplicaThatIsStartedByHandDuringAFailoverStillEndsStopped() {
-        Simulation.run(sim -> {
-            sim.addCluster("db1", "db2", "db3");
-            sim.start();
-            sim.faults().stopReplica("db3");
-            sim.faults()
-                    .beforeStatement(
-                            statement -> statement.server() == sim.server("db3"),
-                            () -> sim.server("db3").startReplication(ReplicationThreads.BOTH));
-
-            sim.faults().kill("db1");
-
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
-            assertThat(sim.waitUntil(sim.server("db3")::isReplicating, Duration.ofMinutes(1)))
-                    .isFalse();
-        });
-    }
 
     @Test
     void withoutNamedLocksAStatementStillTakesEffectLate() {

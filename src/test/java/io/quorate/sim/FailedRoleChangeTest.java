@@ -400,7 +400,7 @@ class FailedRoleChangeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"attach", "never"})
-    void aResetCandidateRejoinsBelowAnotherSuccessorIfThePolicySaysSo(String onReturn) {
+    void aResetCandidateWithoutWritesRejoinsBelowAnotherSuccessorUnderEveryPolicy(String onReturn) {
         Simulation.run(sim -> {
             sim.network().hideSessions();
             sim.addCluster("db1", "db2", "db3");
@@ -413,7 +413,7 @@ class FailedRoleChangeTest {
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
             sim.sleep(SEVERAL_PROBES);
-            assertThat(sim.server("db2").isReplicating()).isEqualTo(onReturn.equals("attach"));
+            assertThat(sim.server("db2").isReplicating()).isTrue();
             assertThat(sim.tags("db2")).doesNotContainKey(PendingUndo.TAG);
         });
     }

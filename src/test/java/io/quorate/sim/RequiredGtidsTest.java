@@ -4,14 +4,19 @@ import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
 import static io.quorate.sim.RoleChangeScript.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.Write;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +72,31 @@ class RequiredGtidsTest {
             sim.sleep(SEVERAL_PROBES);
             assertThat(sim.tags("db2")).doesNotContainKey(LostCommits.TAG);
             assertThat(sim.state().intents()).isEmpty();
+        });
+    }
+
+    @Test
+    void aFailoverThatCannotGetTheRequiredTransactionsIsRefusedBeforeItChangesAServer() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, true);
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            sim.hooks().set(HookPoint.FENCING, Duration.ZERO, values -> {
+                sim.faults().kill("db2");
+                return true;
+            });
+            script.start();
+            script.killPrimaryAheadOf("db3");
+            sim.sleep(SEVERAL_PROBES);
+            List<Statement> statements = new ArrayList<>();
+            sim.watchStatements(statements::add);
+
+            sim.sleep(Duration.ofMinutes(1));
+
+            assertThat(sim.servers()).noneMatch(SimServer::isWritable);
+            assertThat(statements).noneMatch(statement -> statement.kind() == Kind.STOP_REPLICATION);
+            assertThat(sim.readiness("db1").state()).isNotEqualTo(Readiness.State.READY);
         });
     }
 

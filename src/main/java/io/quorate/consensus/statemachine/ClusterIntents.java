@@ -5,6 +5,7 @@ import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,10 @@ public record ClusterIntents(SortedMap<InstanceKey, ClusterIntent> byPrimary) {
 
     public Optional<ClusterIntent> ofPrimary(InstanceKey primary) {
         return Optional.ofNullable(byPrimary.get(primary));
+    }
+
+    public Optional<RequiredGtids> requiredOf(InstanceKey primary) {
+        return ofPrimary(primary).flatMap(ClusterIntent::required);
     }
 
     /** The intent that has an entry for the server. */

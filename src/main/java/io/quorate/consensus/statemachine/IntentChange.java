@@ -81,10 +81,7 @@ public sealed interface IntentChange extends Change {
     record ReportLostGtids(InstanceKey primary, RequiredGtids expected, String error) implements IntentChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            if (!state.clusterIntents()
-                    .ofPrimary(primary)
-                    .flatMap(ClusterIntent::required)
-                    .equals(Optional.of(expected))) {
+            if (!state.clusterIntents().requiredOf(primary).equals(Optional.of(expected))) {
                 return outdated(state, primary);
             }
             String uid = expected.recoveryUid();

@@ -241,7 +241,11 @@ public final class LiveReadiness implements ReadinessQueries {
                                 history.serverStatuses().byKey()),
                         leader(),
                         now,
-                        report),
+                        report,
+                        cluster.topology()
+                                .primary()
+                                .flatMap(
+                                        primary -> view.state().clusterIntents().requiredOf(primary.key()))),
                 (topology, failedServer) -> GroupMembers.addTo(topology, failedServer, view));
     }
 

@@ -47,7 +47,9 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
 
     public boolean isSuitable(Member replica) {
         // The policy is much cheaper to check than the verdict.
-        return replica.instance().flatMap(this::policyObjection).isEmpty()
+        return replica.instance()
+                        .flatMap(server -> policyObjection(policy, primary, server))
+                        .isEmpty()
                 && unsuitability(replica).isEmpty();
     }
 
@@ -58,7 +60,7 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
     public Optional<String> unsuitability(Member replica) {
         List<ServerVerdict.Reason> obstacles = verdict(replica).obstacles(Use.ACKNOWLEDGE);
         return obstacles.isEmpty()
-                ? replica.instance().flatMap(this::policyObjection)
+                ? replica.instance().flatMap(server -> policyObjection(policy, primary, server))
                 : Optional.of(obstacles.get(0).text());
     }
 
@@ -66,15 +68,18 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
         return ServerVerdict.of(replica, topology);
     }
 
-    private Optional<String> policyObjection(Instance server) {
+    /** Why the policy does not let the server acknowledge this primary's commits, however healthy the server is. */
+    public static Optional<String> policyObjection(DurabilityPolicy policy, Instance primary, Instance server) {
         // A priority on the primary shows that DetectSemiSyncEnforcedQuery is in use.
         if (primary.semiSync().priority() > 0 && server.semiSync().priority() <= 0) {
             return Optional.of("it has the semi-sync priority 0");
         }
-        return policy.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC ? dataCenterProblem(server) : Optional.empty();
+        return policy.mode() == DurabilityPolicy.Mode.LOSSLESS_CROSS_DC
+                ? dataCenterProblem(primary, server)
+                : Optional.empty();
     }
 
-    private Optional<String> dataCenterProblem(Instance replica) {
+    private static Optional<String> dataCenterProblem(Instance primary, Instance replica) {
         String primaryDataCenter = primary.location().dataCenter();
         String dataCenter = replica.location().dataCenter();
         if (dataCenter.isEmpty() || primaryDataCenter.isEmpty()) {

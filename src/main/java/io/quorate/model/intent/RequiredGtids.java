@@ -1,6 +1,7 @@
 package io.quorate.model.intent;
 
 import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
 
@@ -18,6 +19,10 @@ public record RequiredGtids(String gtids, String recoveryUid) {
 
     public GtidSet set() {
         return GtidSet.parse(gtids);
+    }
+
+    public static String describeMissing(InstanceKey candidate, GtidSet missing) {
+        return candidate + " cannot get transactions that were in the cluster earlier: " + missing.toLine();
     }
 
     /** Empty if the server has them all. */

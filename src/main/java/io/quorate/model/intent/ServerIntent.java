@@ -113,6 +113,11 @@ public record ServerIntent(
         return kind.replacesPrimary() && kind != RecoveryKind.TAKEOVER;
     }
 
+    /** Quorate never starts the I/O thread of such a server, so only an operator can have done so. */
+    public boolean isStoppedReplica() {
+        return role == Role.REPLICA && !threads.io();
+    }
+
     /** Every source that Quorate has found on the server, or may have given it. */
     public NavigableSet<InstanceKey> knownSources() {
         NavigableSet<InstanceKey> sources = new TreeSet<>(interimSources);

@@ -74,6 +74,8 @@ class LostCandidateTest {
     void aFailoverResumedAfterThePromotionReportsLostTransactions(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.server("below").disableLogReplicaUpdates();
+            sim.sleep(Duration.ofSeconds(6));
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
                 restartCandidateWithoutItsLastTransactions(sim);
                 return true;

@@ -36,6 +36,7 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.StepJournal;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
@@ -71,7 +72,7 @@ final class ConvergenceAction {
     private final StepJournal journal;
     private final Set<String> recordedReasons = new HashSet<>();
 
-    /** Whether a replica without a stored entry was found running. An attempt that fails half-way leaves it stopped. */
+    /** Whether the replica was found running, although no stored entry says so. An attempt that fails half-way leaves it stopped. */
     private boolean wasRunning;
 
     private boolean isReplicating;
@@ -137,10 +138,13 @@ final class ConvergenceAction {
                             policy,
                             /* isInRecovery= */ false,
                             isUnreachable,
+                            replica -> Optional.empty(),
                             plan -> run(plan, repair, guard))
-                    .run(key, server -> {
+                    .run(key, planCount > 0, server -> {
                         isReplicating = server.isReplicating();
-                        wasRunning |= repair.entry().previous().isEmpty() && isRunning(server, repair.entry());
+                        wasRunning |= (repair.entry().previous().isEmpty()
+                                        || repair.entry().isStoppedReplica())
+                                && isRunning(server, repair.entry());
                         return repair.intent().with(key, entry(repair));
                     });
         } catch (ServerException e) {
@@ -148,6 +152,7 @@ final class ConvergenceAction {
             boolean isLost = e.failure().kind() == ProbeFailure.Kind.REFUSED
                     && repair.entry().role() == Role.REPLICA
                     && repair.entry().previous().isEmpty()
+                    && ServerFacts.tag(state(), key, PendingRestart.TAG).isEmpty()
                     && state().recoveries()
                             .recovery(recoveryUid)
                             .flatMap(RecoveryRecord::result)
@@ -171,10 +176,15 @@ final class ConvergenceAction {
 
     private PlanReport run(Plan plan, ServerRepair.Converge repair, StepGuard guard) {
         if (wasRunning
-                && storedEntry().isEmpty()
                 && services.log().supports(Formats.V7)
                 && guard.rejectionReason().isEmpty()) {
-            commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
+            storedEntry()
+                    .filter(stored -> stored.equals(repair.entry()) && stored.isStoppedReplica())
+                    .ifPresent(stored ->
+                            commit(new IntentChange.DropServerIntent(key, stored, /* isRolledBack= */ false)));
+            if (storedEntry().isEmpty()) {
+                commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
+            }
         }
         try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, "convergence", guard, guard)) {
             PlanReport report = new PlanExecutor(

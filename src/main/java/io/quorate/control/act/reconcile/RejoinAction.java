@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
@@ -53,6 +54,9 @@ final class RejoinAction {
     private static final Set<RefusalCode> REFUSALS_FIXED_BY_CLONE =
             EnumSet.of(RefusalCode.ERRANT_TRANSACTIONS, RefusalCode.PURGED);
 
+    /** A failed step may have had a passing cause, such as a server that restarts. */
+    private static final int MAX_ATTEMPTS = 5;
+
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     /**
@@ -71,6 +75,7 @@ final class RejoinAction {
     private final RepairMemory memory;
     private final Function<OperationRequest, OperationReport> operationRunner;
     private final Instant nodeStartedAt;
+    private boolean isCopying;
 
     RejoinAction(
             RecoveryServices services,
@@ -126,6 +131,7 @@ final class RejoinAction {
                 if (!now().isBefore(repair.deadline())) {
                     return;
                 }
+                isCopying = true;
                 report = runOperation(copy.get());
             }
         }
@@ -185,6 +191,8 @@ final class RejoinAction {
             }
         } else if (!(report instanceof OperationReport.FinishedRun ended)) {
             storeOutcome(List.of(), Optional.of("internal error; see the log file"));
+        } else if (mayRepeat(ended)) {
+            LOG.info("The rejoin of {} has failed, and is repeated: {}", key, String.join("; ", ended.errors()));
         } else if (ended.report().guardRejection().isEmpty()) {
             List<RecordSteps.Step> steps = ended.report().all().stream()
                     .flatMap(server -> server.steps().stream())
@@ -192,6 +200,19 @@ final class RejoinAction {
                     .toList();
             storeOutcome(steps, ended.isDone() ? Optional.empty() : Optional.of(String.join("; ", ended.errors())));
         }
+    }
+
+    /** Counts the attempt. A copy is never repeated here, and neither is a rejoin whose checks have failed. */
+    private boolean mayRepeat(OperationReport.FinishedRun ended) {
+        boolean hasFailedStatement = ended.report().guardRejection().isEmpty()
+                && ended.report().failures().stream()
+                        .flatMap(server -> server.failure().stream())
+                        .anyMatch(step -> step.outcome().isEffectUnknown()
+                                || step.step().changesServer()
+                                || step.step() instanceof Step.ReadPositions);
+        return !isCopying
+                && hasFailedStatement
+                && memory.failedRejoins.merge(status.recoveryUid(), 1, Integer::sum) < MAX_ATTEMPTS;
     }
 
     private boolean isTemporary(Refusal refusal) {

@@ -16,6 +16,7 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.FenceAttempt;
@@ -96,7 +97,7 @@ final class RepairActions {
                     finish.channel(),
                     endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
         } else if (repair instanceof ServerRepair.RestoreNetTimeout restore) {
-            restoreNetTimeout(restore.replica(), lease);
+            restoreNetTimeout(restore.replica(), restore.tag(), lease);
             return RESTORE_RETRY_INTERVAL;
         } else if (repair instanceof ServerRepair.RestoreAcknowledger restore) {
             restoreAcknowledger(restore, lease);
@@ -152,26 +153,24 @@ final class RepairActions {
      * Restores the {@code replica_net_timeout} stored in the replica's tag, unless an operator has set another value
      * since. After a failure the tag is kept for the next attempt.
      */
-    private void restoreNetTimeout(InstanceKey replica, LeaderLease lease) {
+    private void restoreNetTimeout(InstanceKey replica, String tag, LeaderLease lease) {
         try (ServerWriters writers = services.writers(
-                WriteClaim.Kind.REPAIR,
-                OriginalNetTimeout.TAG,
-                lease,
-                ClaimGuard.unlessRecovering(services.log(), replica))) {
+                WriteClaim.Kind.REPAIR, tag, lease, ClaimGuard.unlessRecovering(services.log(), replica))) {
             ServerWriter gateway = writers.to(replica);
             // Connect before checking the tag, the lease and the claims. Connecting can take seconds, in which any of
             // them can change.
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
-            Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, OriginalNetTimeout.TAG)
-                    .flatMap(OriginalNetTimeout::parse);
+            Optional<Long> originalTimeout = tag.equals(ReconnectIntent.TAG)
+                    ? ReconnectIntent.of(services.log().state(), replica).map(ReconnectIntent::netTimeoutSeconds)
+                    : ServerFacts.tag(services.log().state(), replica, tag).flatMap(OriginalNetTimeout::parse);
             if (originalTimeout.isPresent()
                     && lease.rejectionReason().isEmpty()
                     && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
                     gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());
                 }
-                new LoweredTimeouts(services.log(), services.tasks()).markNetTimeoutRestored(replica);
+                services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(replica, tag)));
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());

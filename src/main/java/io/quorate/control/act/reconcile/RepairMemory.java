@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -38,6 +39,9 @@ final class RepairMemory {
      * first did not change the stored status.
      */
     String rejoinEndedRecoveryUid = "";
+
+    /** The number of failed automatic rejoins, by the UID of the recovery. */
+    final Map<String, Integer> failedRejoins = new HashMap<>();
 
     Optional<ConvergenceAction> convergence = Optional.empty();
 

@@ -161,10 +161,13 @@ final class ReplicaReconnect {
                 && !isUnfinished
                 && replica().clients().findBlockage(/* hasBacklog= */ true).equals(Optional.of(Blockage.STOP_PENDING));
         Optional<ReplicationChannel> channelBefore = readChannel();
-        if (interruptedIntent.isPresent() && !isUnfinished) {
+        if (interruptedIntent.isPresent()) {
+            // Another leader may have lowered the timeout while this reconnect was unfinished.
             replica()
                     .restoreNetTimeout(
                             CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
+        }
+        if (interruptedIntent.isPresent() && !isUnfinished) {
             isUnfinished = interruptedIntent.get().source().equals(source())
                     && channelBefore
                             .filter(currentChannel ->

@@ -175,18 +175,32 @@ final class Rules {
         return List.of(
                 rule(LOCKED_SEMI_SYNC_PRIMARY)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(Facts::areCommitsLocked))
+                        .when(primary(f -> f.areCommitsLocked() && !isOnlyReadOnly(f)))
                         .describe(f ->
                                 "The primary's writes are locked: " + describeSemiSync(f) + ", and none completes"),
                 rule(LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(
-                                f -> !f.areCommitsLocked() && (f.isShortOfSemiSyncReplicas() || f.areCommitsBlocked())))
+                        .when(primary(f -> !f.areCommitsLocked()
+                                && (f.isShortOfSemiSyncReplicas() || f.areCommitsBlocked())
+                                && !isOnlyReadOnly(f)))
                         .describe(f -> "The primary's writes may be locked: " + describeSemiSync(f)),
                 rule(PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS)
                         .precedes(lowerPriorityCodes)
                         .when(primary(Rules::hasTooManySemiSyncReplicas))
                         .describe(f -> "More semi-sync replicas than required: " + describeSemiSync(f)));
+    }
+
+    private static boolean shouldBeOpened(Facts primary) {
+        return primary.isMeantToBeWritable()
+                && primary.isReachable()
+                && primary.isReadOnly()
+                && (anyReplicaReplicating(primary)
+                        || (primary.wasWritableBeforeRestart() && allReplicasReachable(primary)));
+    }
+
+    /** A lack of semi-sync replicas must not hide that the primary has to be opened, unless commits wait already. */
+    private static boolean isOnlyReadOnly(Facts primary) {
+        return shouldBeOpened(primary) && primary.semiSync().waitingCommits() == 0;
     }
 
     private static List<Rule> reachablePrimaryRules() {
@@ -208,11 +222,7 @@ final class Rules {
                         .precedes(PRIMARY_SINGLE_REPLICA_NOT_REPLICATING, ALL_PRIMARY_REPLICAS_NOT_REPLICATING)
                         .precedes(PRIMARY_CANNOT_WRITE)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(f -> f.isMeantToBeWritable()
-                                && f.isReachable()
-                                && f.isReadOnly()
-                                && (anyReplicaReplicating(f)
-                                        || (f.wasWritableBeforeRestart() && allReplicasReachable(f)))))
+                        .when(primary(Rules::shouldBeOpened))
                         .describe("The primary is read-only"),
                 rule(PRIMARY_ROLE_NOT_RESTORED)
                         .precedes(lowerPriorityCodes)

@@ -21,13 +21,6 @@ import java.util.stream.Stream;
 /** Runs one server's steps in order, and its rollback steps if one fails. Used once. */
 final class ServerStepsRun {
 
-    /**
-     * How long a step waits for a majority to confirm this node's leadership. The value must be longer than the time
-     * after which a leader without a majority steps down. It must be shorter than twice {@code Timeouts.grace}, which
-     * is how long a step may overrun its timeout.
-     */
-    private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
-
     private static final int MAX_ATTEMPTS = 3;
 
     private final ServerSteps serverSteps;
@@ -145,19 +138,8 @@ final class ServerStepsRun {
         return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
     }
 
-    /**
-     * Returns why the guard rejects the next change; empty if the change may run. If the rejection may be temporary,
-     * waits up to {@code LEADERSHIP_CONFIRMATION_TIMEOUT} for it to end, because a half-finished plan is worse than a
-     * late plan.
-     */
     private Optional<String> rejectionReason() {
-        Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
-        Optional<String> rejectionReason = context.guard().rejectionReason();
-        while (rejectionReason.isPresent() && context.guard().isRejectionTemporary() && !deadline.isExpired()) {
-            tasks.sleep(StepCalls.POLL_INTERVAL);
-            rejectionReason = context.guard().rejectionReason();
-        }
-        return rejectionReason;
+        return context.guard().awaitDecision(tasks);
     }
 
     private StepOutcome call(Step step, ServerWriter connection) {

@@ -1,6 +1,9 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -12,6 +15,13 @@ public interface StepGuard extends WriteClaim.Check {
 
     /** A guard that allows every step. */
     StepGuard ALLOW_ALL = Optional::empty;
+
+    /**
+     * How long a step waits for a majority to confirm this node's leadership. The value must be longer than the time
+     * after which a leader without a majority steps down. It must be shorter than twice {@code Timeouts.grace}, which
+     * is how long a step may overrun its timeout.
+     */
+    Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
     /** Why the step must not run; empty if it may. */
     @Override
@@ -65,5 +75,16 @@ public interface StepGuard extends WriteClaim.Check {
                 return guard.isRejectionTemporary() || guard.rejectionReason().isEmpty();
             }
         };
+    }
+
+    /** As {@link #rejectionReason}, but waits for a temporary rejection to end, because a half-finished plan is worse than a late plan. */
+    default Optional<String> awaitDecision(Tasks tasks) {
+        Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
+        Optional<String> reason = rejectionReason();
+        while (reason.isPresent() && isRejectionTemporary() && !deadline.isExpired()) {
+            tasks.sleep(StepCalls.POLL_INTERVAL);
+            reason = rejectionReason();
+        }
+        return reason;
     }
 }

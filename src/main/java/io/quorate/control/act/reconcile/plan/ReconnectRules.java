@@ -23,18 +23,32 @@ final class ReconnectRules {
 
     private ReconnectRules() {}
 
-    /**
-     * Finishes a forced reconnect that another process began, as shown by the replica's {@link ReconnectIntent} tag.
-     * If the server has been promoted in the
-     * meantime, it has no channel, and keeps the tag until it replicates again.
-     */
+    /** Finishes a forced reconnect that another process began, as shown by the replica's {@link ReconnectIntent} tag. */
     static Optional<ServerRepair> finishOrphanedReconnect(ServerFacts facts) {
-        return ReconnectIntent.of(facts.state(), facts.key())
-                .filter(intent -> !facts.activity().isReconnecting(facts.key()))
-                .filter(intent -> clusterIfChangesAllowed(facts).isPresent())
-                .flatMap(intent -> facts.latestValidObservation()
-                        .flatMap(observation -> channelOf(facts, observation, intent.source())))
-                .map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel));
+        ReconnectIntent intent = ReconnectIntent.of(facts.state(), facts.key()).orElse(null);
+        if (intent == null || facts.activity().isReconnecting(facts.key())) {
+            return Optional.empty();
+        }
+        // A reconnect that confirms a failure begins despite a maintenance, and the failover waits for its end.
+        boolean confirmsFailure = Optional.ofNullable(facts.observations().get(intent.source()))
+                .flatMap(Observation::failure)
+                .isPresent();
+        if (clusterIfChangesAllowed(facts, confirmsFailure).isEmpty()) {
+            return Optional.empty();
+        }
+        return facts.latestValidObservation()
+                .flatMap(observation -> channelOf(facts, observation, intent.source()))
+                .<ServerRepair>map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel))
+                .or(() -> restoreNetTimeoutAfterPromotion(facts));
+    }
+
+    /** A promoted server has no thread to start. */
+    private static Optional<ServerRepair> restoreNetTimeoutAfterPromotion(ServerFacts facts) {
+        return facts.probedSince(facts.key(), facts.tagFirstSeenAt(ReconnectIntent.TAG))
+                .filter(server -> server.channels().isEmpty()
+                        && Claims.recoveryOn(facts.state(), facts.key()).isEmpty()
+                        && facts.state().clusterIntents().changing(facts.key()).isEmpty())
+                .map(server -> new ServerRepair.RestoreNetTimeout(facts.key(), ReconnectIntent.TAG));
     }
 
     /**
@@ -59,14 +73,14 @@ final class ReconnectRules {
                 .filter(seconds -> facts.latestValidObservation().isPresent()
                         && !facts.activity().isBeingMoved(facts.key())
                         && !facts.activity().isReconnecting(facts.key()))
-                .flatMap(seconds -> clusterIfChangesAllowed(facts))
+                .flatMap(seconds -> clusterIfChangesAllowed(facts, /* ignoresMaintenance= */ false))
                 .filter(cluster -> Claims.recoveryIn(facts.state(), cluster).isEmpty())
-                .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key()));
+                .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key(), OriginalNetTimeout.TAG));
     }
 
-    private static Optional<Topology> clusterIfChangesAllowed(ServerFacts facts) {
+    private static Optional<Topology> clusterIfChangesAllowed(ServerFacts facts, boolean ignoresMaintenance) {
         return facts.topology()
-                .filter(cluster -> !facts.isInMaintenance()
+                .filter(cluster -> (ignoresMaintenance || !facts.isInMaintenance())
                         && !facts.policy(cluster).scope().isObserveOnly());
     }
 }

@@ -17,8 +17,8 @@ import java.util.Optional;
 
 /**
  * Rejoins old primaries and lost replicas when they return, if the cluster's policy says so. An old primary that a
- * takeover failed to attach rejoins under every policy. A server gets only one automatic rejoin per recovery, and the
- * outcome is stored in its status. A server that an operator has made writable, repointed or downtimed is left alone.
+ * takeover failed to attach rejoins under every policy. The outcome is stored in the server's status, and a refused
+ * rejoin is not tried again. A server that an operator has made writable, repointed or downtimed is left alone.
  */
 final class RejoinRules {
 

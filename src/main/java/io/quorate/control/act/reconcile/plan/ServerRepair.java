@@ -55,7 +55,8 @@ public sealed interface ServerRepair {
     /** Enables replica-side semi-sync, and reconnects the replica so that the setting takes effect. */
     record RestoreAcknowledger(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
 
-    record RestoreNetTimeout(InstanceKey replica) implements ServerRepair {}
+    /** @param tag holds the original timeout, and is removed afterwards */
+    record RestoreNetTimeout(InstanceKey replica, String tag) implements ServerRepair {}
 
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}

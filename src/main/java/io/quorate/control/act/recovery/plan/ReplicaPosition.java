@@ -41,6 +41,13 @@ public record ReplicaPosition(
                 .orElse(probedChannel);
     }
 
+    /** Whether the channel still exists and has a source. */
+    public boolean hasChannel(ReplicationChannel probedChannel) {
+        return channels.stream()
+                .anyMatch(channel -> channel.name().equals(probedChannel.name())
+                        && !channel.source().equals(InstanceKey.NO_SOURCE));
+    }
+
     /** The position according to a regular probe. The I/O thread may still be running, so the position is not final. */
     public static ReplicaPosition of(Instance instance) {
         return new ReplicaPosition(

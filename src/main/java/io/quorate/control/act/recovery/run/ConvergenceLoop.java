@@ -20,6 +20,7 @@ import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import java.util.function.Predicate;
  * and the reconciler both use it. Blocks the calling thread.
  *
  * @param isUnreachable matches the other servers that are not worth a probe
+ * @param errantGtids see {@link ConvergenceInput.OtherServers#errantGtids}
  * @param executor runs a plan under the caller's claim
  */
 public record ConvergenceLoop(
@@ -44,6 +46,7 @@ public record ConvergenceLoop(
         RecoveryPolicy policy,
         boolean isInRecovery,
         Predicate<InstanceKey> isUnreachable,
+        Function<InstanceKey, Optional<GtidSet>> errantGtids,
         Function<Plan, PlanReport> executor) {
 
     private static final Duration REPLY_TIMEOUT_IN_RECOVERY = Duration.ofSeconds(2);
@@ -55,12 +58,14 @@ public record ConvergenceLoop(
     /**
      * Never returns {@link Run}.
      *
+     * @param wasStarted whether an earlier attempt has run steps on the server
      * @param intent the intent for the freshly probed server
      * @throws ServerException if the server cannot be read
      */
-    public NextAction run(InstanceKey key, Function<Instance, ClusterIntent> intent) throws ServerException {
+    public NextAction run(InstanceKey key, boolean wasStarted, Function<Instance, ClusterIntent> intent)
+            throws ServerException {
         for (int round = 0; round < MAX_ROUNDS; round++) {
-            NextAction action = decide(key, intent);
+            NextAction action = decide(key, wasStarted || round > 0, intent);
             if (!(action instanceof Run run)) {
                 return action;
             }
@@ -75,7 +80,8 @@ public record ConvergenceLoop(
         return new Wait("its steps have no lasting effect");
     }
 
-    private NextAction decide(InstanceKey key, Function<Instance, ClusterIntent> intentFor) throws ServerException {
+    private NextAction decide(InstanceKey key, boolean wasStarted, Function<Instance, ClusterIntent> intentFor)
+            throws ServerException {
         Optional<Blockage> blockage;
         Instance server;
         try (ServerGateway gateway = connect(key)) {
@@ -98,7 +104,8 @@ public record ConvergenceLoop(
                             entry.wantedSource().flatMap(others::probe).stream().toList())
                     .view(server);
         }
-        return Convergence.next(new ConvergenceInput(intent, server, blockage, others, policy, isInRecovery));
+        return Convergence.next(
+                new ConvergenceInput(intent, server, blockage, others, policy, isInRecovery, wasStarted));
     }
 
     private ServerGateway connect(InstanceKey key) {
@@ -145,6 +152,11 @@ public record ConvergenceLoop(
         public Optional<PromotionPoint> promotionPoint() {
             return Optional.ofNullable(
                     loop.services.activity().promotionPoints().get(recoveryUid));
+        }
+
+        @Override
+        public Optional<GtidSet> errantGtids(InstanceKey replica) {
+            return loop.errantGtids.apply(replica);
         }
 
         private ReplicatedState state() {

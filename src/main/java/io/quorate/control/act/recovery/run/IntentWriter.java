@@ -101,7 +101,7 @@ public final class IntentWriter {
         return isStored;
     }
 
-    /** Records the state of a server that this recovery has not changed yet. An inherited entry stays. */
+    /** Records the state of a server that this recovery has not changed yet. Any other entry only follows a start by hand. */
     public void add(Instance server, ServerIntent.Threads threads) {
         if (!inherited.contains(server.key())
                 && !(context.mayHaveChanged(server.key())
@@ -110,6 +110,8 @@ public final class IntentWriter {
             intent = intent.with(
                     server.key(),
                     earlier.server(server.key()).map(entry::continuing).orElse(entry));
+        } else if (threads.io()) {
+            update(server.key(), entry -> entry.isStoppedReplica() ? entry.withThreads(threads) : entry);
         }
     }
 

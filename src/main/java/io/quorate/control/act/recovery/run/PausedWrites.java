@@ -7,11 +7,13 @@ import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -25,6 +27,7 @@ import java.util.Optional;
 public record PausedWrites(RecoveryContext context) {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * @param description the state in which the primary is left, with advice if it stays read-only
@@ -73,6 +76,38 @@ public record PausedWrites(RecoveryContext context) {
                         report.guardRejection());
             }
         }
+    }
+
+    /**
+     * Makes the reconciler's attempt at once. If that is not safe yet, the primary keeps its tag.
+     *
+     * @return empty if the primary has no tag, is fenced or is writable
+     */
+    public Optional<Result> restoreIfTagged(Topology knownTopology, Collection<InstanceKey> possibleWriters) {
+        ReadOnlyUndo planner = readOnlyUndo()
+                .map(undo -> undo.withFurtherCandidates(possibleWriters))
+                .orElse(null);
+        if (planner == null || history().serverStatuses().isFenced(primary())) {
+            return Optional.empty();
+        }
+        Topology servers =
+                context.refresh(knownTopology, planner.scope(knownTopology).serversToProbe(), PROBE_TIMEOUT);
+        PlanContext planContext = new PlanContext(
+                servers,
+                context.policy().otherFailures().operationPolicy(),
+                context.tasks().instant());
+        if (planContext
+                .requireReachable(primary())
+                .value()
+                .filter(server -> !server.isReadOnly())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(planner.plan(planContext)
+                .fold(
+                        ready -> restore(ready.plan(), planner.requirements(servers), context.guard(), Duration.ZERO),
+                        refusal -> left(" was not made writable again: " + refusal.reason() + ". "
+                                + ReadOnlyUndo.describeWait(primary()))));
     }
 
     private Result left(String reason) {

@@ -33,13 +33,6 @@ public final class Progress {
         lostReplicas.put(key, reason);
     }
 
-    /** Records a takeover's old primary as lost if one of its steps has failed, so that the reconciler attaches it. */
-    public void addIfNotAttached(InstanceKey oldPrimary, PlanReport report) {
-        report.failures().stream()
-                .filter(steps -> steps.key().equals(oldPrimary))
-                .forEach(steps -> addLostReplica(oldPrimary, steps.describeState()));
-    }
-
     public Map<InstanceKey, String> lostReplicas() {
         return lostReplicas;
     }

@@ -300,23 +300,25 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** As {@link #refresh}, but first adds those of the servers that have left the topology. */
     public Topology refreshWith(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
+        return refresh(withServers(knownTopology, keys, key -> Optional.empty()), keys, timeout);
+    }
+
+    /** Adds those of the servers that have left the topology, each with its last observation if there is one. */
+    public Topology withServers(
+            Topology knownTopology,
+            Collection<InstanceKey> keys,
+            Function<InstanceKey, Optional<Observation>> lastObservation) {
         List<Observation> observations = Stream.concat(
                         knownTopology.members().stream().map(Member::observation),
                         keys.stream()
                                 .filter(key -> knownTopology.member(key).isEmpty())
-                                .map(Observation::unprobed))
+                                .map(key -> lastObservation.apply(key).orElseGet(() -> Observation.unprobed(key))))
                 .toList();
         Function<InstanceKey, Annotations> stored = services.log().state().annotationsIn(knownTopology.name());
-        return refresh(
-                Topology.of(
-                        knownTopology.name(),
-                        observations,
-                        key -> knownTopology
-                                .member(key)
-                                .map(Member::annotations)
-                                .orElseGet(() -> stored.apply(key))),
-                keys,
-                timeout);
+        return Topology.of(
+                knownTopology.name(),
+                observations,
+                key -> knownTopology.member(key).map(Member::annotations).orElseGet(() -> stored.apply(key)));
     }
 
     /**

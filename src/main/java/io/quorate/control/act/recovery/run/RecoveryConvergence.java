@@ -9,10 +9,12 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
 import io.quorate.control.act.recovery.plan.converge.NextAction.RejoinBelow;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.intent.ClusterIntent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -28,8 +30,16 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
     /**
      * @param waiting the servers that keep their entries, each with the reason
      * @param givenUp the servers that need an operator, each with the reason
+     * @param interruption why this node had to stop
      */
-    public record Result(PlanReport report, Map<InstanceKey, String> waiting, Map<InstanceKey, String> givenUp) {
+    public record Result(
+            PlanReport report,
+            Map<InstanceKey, String> waiting,
+            Map<InstanceKey, String> givenUp,
+            Optional<String> interruption) {
+
+        public static final Result NONE =
+                new Result(new PlanReport(List.of(), Map.of()), Map.of(), Map.of(), Optional.empty());
 
         public boolean isComplete() {
             return waiting.isEmpty() && givenUp.isEmpty();
@@ -51,7 +61,7 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 .settle(servers.stream()
                         .filter(key -> !result.waiting().containsKey(key))
                         .toList());
-        if (!context.intent().isStored() && result.report().guardRejection().isEmpty() && !context.mustStop()) {
+        if (!context.intent().isStored() && result.interruption().isEmpty() && !context.mustStop()) {
             Map<InstanceKey, String> replicas = new TreeMap<>(result.waiting());
             replicas.keySet()
                     .retainAll(context.intent()
@@ -72,6 +82,11 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 context.policy(),
                 /* isInRecovery= */ true,
                 isUnreachable,
+                key -> context.request()
+                        .topology()
+                        .member(key)
+                        .flatMap(Member::instance)
+                        .flatMap(server -> server.gtid().errant()),
                 plan -> {
                     PlanReport report = context.run(plan, guard);
                     reports.add(report);
@@ -92,13 +107,25 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 context.record(key + " keeps a change that Quorate did not make: " + adopt.change());
             }
         }
+        PlanReport report = reports.stream().reduce(Result.NONE.report(), PlanReport::then);
         return new Result(
-                reports.stream().reduce(new PlanReport(List.of(), Map.of()), PlanReport::then), waiting, givenUp);
+                report,
+                waiting,
+                givenUp,
+                report.guardRejection()
+                        .or(() -> waiting.isEmpty() ? Optional.empty() : guard.awaitDecision(context.tasks())));
     }
 
     private NextAction converge(ConvergenceLoop loop, InstanceKey key, ClusterIntent intent) {
+        if (isUnreachable.test(key)) {
+            return new Wait("it is unreachable");
+        }
+        // A node without its lease cannot end stale sessions, so every server would have to wait.
+        Optional<String> rejection = guard.awaitDecision(context.tasks());
         try {
-            return isUnreachable.test(key) ? new Wait("it is unreachable") : loop.run(key, server -> intent);
+            return rejection.isPresent()
+                    ? new Wait(rejection.get())
+                    : loop.run(key, /* wasStarted= */ false, server -> intent);
         } catch (ServerException e) {
             return new Wait("it cannot be read: " + e.getMessage());
         }

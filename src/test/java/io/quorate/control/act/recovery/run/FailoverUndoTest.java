@@ -176,18 +176,15 @@ class FailoverUndoTest {
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
     }
 
-    /** The candidate is reachable, and has transactions that db3 lacks. */
     @Test
-    void theReplicasAreRestartedIfAResumedPromotionIsRejected() {
+    void anotherReplicaIsPromotedIfAResumedPromotionIsRejected() {
         interruptAfterReplicationReset();
         server("db2").failOn("setReadOnly", ProbeFailure.Kind.ACCESS_DENIED);
-        int earlierCallCount = server("db3").calls().size();
 
         RecoveryRecord.Result result = result(resume());
 
-        assertThat(result.successor()).isEmpty();
-        assertThat(server("db2").source()).contains(key("db1"));
-        assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
+        assertThat(result.successor()).contains(key("db3"));
+        assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     private void interruptAfterReplicationReset() {

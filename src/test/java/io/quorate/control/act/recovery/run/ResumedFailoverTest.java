@@ -142,9 +142,8 @@ class ResumedFailoverTest {
         fixture.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.isSuccessful()).isFalse();
-        assertThat(result.errors())
-                .containsExactly("db2:3306 was promoted before the previous leader failed, and is now unreachable:"
-                        + " acknowledge this recovery to allow another failover");
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(result.errors()).first().asString().endsWith("acknowledge this recovery to allow another failover");
         assertThat(fixture.servers.countWritableReachableServers()).isZero();
         RecoveryRecord record =
                 fixture.log.state().recoveries().recovery("uid-2").orElseThrow();

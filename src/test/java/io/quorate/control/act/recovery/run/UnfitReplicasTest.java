@@ -87,9 +87,12 @@ class UnfitReplicasTest {
         List<InstanceKey> replicas = incident.failure().replicas();
         FakeServer server = incident.servers.server(pick(random, replicas).host());
         if (random.nextInt(3) == 0) {
-            server.beforeCall(
-                    pick(random, List.of("stop", "reset", "readStatus")),
-                    incident.servers.server("db1")::makeReachable);
+            server.beforeCall(pick(random, List.of("stop", "reset", "readStatus")), () -> {
+                // A primary that returns after the promotion is fenced in the background.
+                if (incident.servers.countWritableReachableServers() == 0) {
+                    incident.servers.server("db1").makeReachable();
+                }
+            });
             return;
         }
         String call = pick(

@@ -104,8 +104,10 @@ final class Attachment {
 
     /** A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. */
     private NextAction attachCandidate() {
-        if (!entry.isRollback() && input.policy().lostServers().rejoinMode() == RejoinMode.NEVER) {
-            return new NeedsOperator("its replication was reset, and the policy lets no server rejoin");
+        if (!entry.isRollback()
+                && !hasTakenNoWrites()
+                && input.policy().lostServers().rejoinMode() == RejoinMode.NEVER) {
+            return new NeedsOperator("it has taken writes as a candidate, and the policy lets no server rejoin");
         }
         Optional<ServerIntent.Channel> channel = gtidChannel();
         if (channel.isEmpty()) {

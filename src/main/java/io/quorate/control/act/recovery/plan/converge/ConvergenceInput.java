@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  *
  * @param server freshly probed; must have an entry in the intent
  * @param isInRecovery whether the recovery that owns the entry is asking, and so has decided which server is the primary
+ * @param wasStarted whether the caller has tried to start the server. Before that, its I/O error may be its former source's
  */
 public record ConvergenceInput(
         ClusterIntent intent,
@@ -26,7 +27,8 @@ public record ConvergenceInput(
         Optional<Blockage> blockage,
         OtherServers others,
         RecoveryPolicy policy,
-        boolean isInRecovery) {
+        boolean isInRecovery,
+        boolean wasStarted) {
 
     /** Asked only where the answer matters, because probing a dead server takes seconds. */
     public interface OtherServers {
@@ -42,6 +44,9 @@ public record ConvergenceInput(
 
         /** Empty with GTIDs, and on a node that did not run the recovery. */
         Optional<PromotionPoint> promotionPoint();
+
+        /** The transactions that the replica had and its primary did not, before the recovery; empty if unknown. */
+        Optional<GtidSet> errantGtids(InstanceKey replica);
     }
 
     InstanceKey key() {

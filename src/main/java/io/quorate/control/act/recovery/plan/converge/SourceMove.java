@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.plan.converge;
 import io.quorate.control.act.operations.plan.Correlate;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.Position;
+import io.quorate.control.act.operations.plan.PurgedGtidCheck;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
@@ -20,7 +21,9 @@ import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.AcknowledgerChoice;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
 import java.time.Duration;
@@ -139,6 +142,10 @@ final class SourceMove {
         if (!reasons.isEmpty()) {
             return Optional.of(new NeedsOperator(String.join("; ", reasons)));
         }
+        Optional<NextAction> purge = findPurge(target);
+        if (purge.isPresent()) {
+            return purge;
+        }
         // A new primary will never get the replica's extra transactions. Any other new source may just be lagging.
         return findCycle(target)
                 .or(() -> extraTransactions(target)
@@ -146,6 +153,23 @@ final class SourceMove {
                                 ? new NeedsOperator(
                                         "it holds transactions that " + wanted + " lacks: " + extra.toLine())
                                 : new Wait("it is ahead of " + wanted)));
+    }
+
+    /** Changing the source may discard the relay logs, so only executed transactions count. */
+    private Optional<NextAction> findPurge(Instance target) {
+        Optional<GtidSet> purged = target.gtid().purged();
+        return input.server()
+                .gtid()
+                .executed()
+                .filter(executed -> channel.usesGtid())
+                .flatMap(executed -> PurgedGtidCheck.check(key, executed, wanted, purged))
+                .map(reason -> channel.sqlThread().isRunning()
+                                && !channel.isSqlThreadUpToDate()
+                                && LostTransactions.receivedGtids(input.server())
+                                        .filter(received -> received.contains(purged.orElseThrow()))
+                                        .isPresent()
+                        ? new Wait("it has to apply its relay logs first: " + reason)
+                        : new NeedsOperator(reason));
     }
 
     private Optional<NextAction> findCycle(Instance target) {
@@ -164,14 +188,15 @@ final class SourceMove {
         return Optional.empty();
     }
 
-    /** What the replica received and the target lacks; the replica's own errant transactions do not count. */
+    /** What the replica received and the target lacks. Errant transactions do not count. */
     private Optional<GtidSet> extraTransactions(Instance target) {
         Instance server = input.server();
         return LostTransactions.receivedGtids(server)
                 .flatMap(received -> ConvergenceInput.missingOn(target, received))
                 .map(extra -> extra.<GtidSet>fold(
-                        oracle -> oracle.subtract(
-                                UnreplicatedTransactions.writtenBy(oracle, server.serverUuid(), server.serverId())),
+                        oracle -> oracle.subtract(UnreplicatedTransactions.writtenBy(
+                                        oracle, server.serverUuid(), server.serverId()))
+                                .subtract(input.others().errantGtids(key).orElseGet(OracleGtidSet::empty)),
                         mariaDb -> mariaDb.withoutServers(Set.of(server.serverId()))))
                 .filter(extra -> !extra.isEmpty());
     }
@@ -193,7 +218,13 @@ final class SourceMove {
 
     private Optional<Step> semiSyncStep() {
         SemiSync semiSync = input.server().semiSync();
-        boolean acknowledges = input.isRecordedAcknowledger();
+        // The record also lists the old primary's acknowledgers, which the policy may not allow below the new one.
+        boolean acknowledges = input.isRecordedAcknowledger()
+                && input.others()
+                        .probe(wanted)
+                        .flatMap(primary -> AcknowledgerChoice.policyObjection(
+                                input.policy().durability(), primary, input.server()))
+                        .isEmpty();
         return input.others()
                 .acknowledgersOf(wanted)
                 .filter(record -> input.policy().durability().isManaged()

@@ -31,7 +31,10 @@ record ThreadStart(ConvergenceInput input) {
         if (channel.sqlError().isPresent() && !(isBack && startsIo)) {
             return new NeedsOperator("its SQL thread stopped with error " + channel.sqlError());
         }
-        if (!isBack && channel.ioError().isPresent() && !channel.ioError().isLostConnection()) {
+        if (!isBack
+                && input.wasStarted()
+                && channel.ioError().isPresent()
+                && !channel.ioError().isLostConnection()) {
             return new NeedsOperator("its I/O thread stopped with error " + channel.ioError());
         }
         if (channel.ioThread() == ThreadState.STOPPED

@@ -88,7 +88,8 @@ final class CandidateSet {
             ReplicaPosition replicaPosition,
             Optional<Instance> primary) {
         Optional<ReplicationChannel> probedChannel = instance.channel();
-        return probedChannel.map(channel -> {
+        // The topology may predate the reset of an interrupted failover's candidate.
+        return probedChannel.filter(replicaPosition::hasChannel).map(channel -> {
             Optional<GtidSet> executed = replicaPosition.executed();
             return new Candidate(
                     member,

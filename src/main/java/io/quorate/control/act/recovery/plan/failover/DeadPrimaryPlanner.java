@@ -19,18 +19,23 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.control.act.recovery.plan.Refusal;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.intent.RequiredGtids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -92,8 +97,14 @@ public final class DeadPrimaryPlanner {
         }
         return refusal.or(() -> refusalForLackOfQuorum(failure, readFailures))
                 .or(() -> refusalForSuspendedGuarantee(failure))
+                .or(() -> refusalForRequiredGtids(failure))
                 .<Preparation>map(r -> r)
                 .orElseGet(() -> freezeSteps().freeze(candidateSet));
+    }
+
+    /** The freeze of a failover that has already begun, and so can no longer be refused without a change. */
+    public Freeze freeze(PrimaryFailure failure) {
+        return freezeSteps().freeze(CandidateSet.of(failure, latestPositions(failure)));
     }
 
     /** A failover that is refused before it changes a server is retried soon, and succeeds once the replicas are back. */
@@ -118,6 +129,16 @@ public final class DeadPrimaryPlanner {
         return isForeseeable
                         && preview(failure) instanceof Refusal refusal
                         && refusal.remedy().isPresent()
+                ? Optional.of(refusal)
+                : Optional.empty();
+    }
+
+    /** Such a failover is retried for as long as the transactions are missing, and must not run its hooks each time. */
+    private Optional<Refusal> refusalForRequiredGtids(PrimaryFailure failure) {
+        return failure.required().isPresent()
+                        && failure.areAllReplicasDisconnected()
+                        && preview(failure) instanceof Refusal refusal
+                        && !(preview(failure.withRequired(Optional.empty())) instanceof Refusal)
                 ? Optional.of(refusal)
                 : Optional.empty();
     }
@@ -244,31 +265,65 @@ public final class DeadPrimaryPlanner {
                     selection.verdicts(winner),
                     Optional.of("bring " + failure.failed() + (isSuspended ? "" : " or the missing replicas")
                             + " back, or accept the possible" + " loss by naming the successor: "
-                            + recoverCommand(failure, winner)));
+                            + recoverCommand(failure, winner.candidate().key())));
         }
         if (failure.designatedSuccessor().isEmpty()
                 && selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
             String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
-                    + " back, or accept their loss by naming the successor: " + recoverCommand(failure, winner);
+                    + " back, or accept their loss by naming the successor: "
+                    + recoverCommand(failure, winner.candidate().key());
             return new Refusal(
                     selection.lossDescriptions(winner).stream()
                             .map(description -> description + remedy)
                             .toList(),
                     selection.verdicts(winner));
         }
+        Optional<String> missing =
+                positions == Positions.CHANGING ? Optional.empty() : describeMissingRequired(failure, winner);
+        Optional<Refusal> refusalForMissing = missing.flatMap(
+                description -> refusalForKnownLoss(failure, winner.candidate().key(), description));
+        if (refusalForMissing.isPresent()) {
+            return new Refusal(
+                    refusalForMissing.get().reasons(),
+                    selection.verdicts(winner),
+                    refusalForMissing.get().remedy());
+        }
         return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss, risk);
     }
 
-    /** Whether the durability policy lets only an operator give up transactions that a replica has received. */
-    public boolean needsOperatorForKnownLoss(PrimaryFailure failure) {
-        return AcknowledgerQuorum.of(failure, policy).isPresent()
-                || (SuspendedGuarantee.appliesTo(failure, policy)
-                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
+    private static Optional<String> describeMissingRequired(PrimaryFailure failure, Selection.Winner winner) {
+        Candidate successor = winner.candidate();
+        return failure.required()
+                .flatMap(required -> successor.receivedGtids().map(required::subtract))
+                .map(missing -> winner.catchUp().donors().stream()
+                        .flatMap(donor -> donor.copyableGtids().stream())
+                        .reduce(missing, GtidSet::subtract))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> RequiredGtids.describeMissing(successor.key(), missing));
     }
 
-    private static String recoverCommand(PrimaryFailure failure, Selection.Winner winner) {
-        return "quorate-client recover -i " + ShellWord.of(failure.failed()) + " -d "
-                + ShellWord.of(winner.candidate().key());
+    /** Why the successor must not be promoted without transactions that the cluster is known to have had; empty if it may. */
+    public Optional<Refusal> refusalForKnownLoss(PrimaryFailure failure, InstanceKey successor, String loss) {
+        if (policy.constraints().refusesKnownLoss()) {
+            String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
+            return Optional.of(Refusal.of(loss + " (" + setting + ")", List.of()));
+        }
+        boolean needsOperator = AcknowledgerQuorum.of(failure, policy).isPresent()
+                || (SuspendedGuarantee.appliesTo(failure, policy)
+                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
+        if (!needsOperator || failure.designatedSuccessor().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refusal(
+                List.of(loss + "; they may be acknowledged commits"),
+                List.of(),
+                Optional.of("bring " + failure.failed()
+                        + " or the missing replicas back, or accept the loss by naming the successor: "
+                        + recoverCommand(failure, successor))));
+    }
+
+    private static String recoverCommand(PrimaryFailure failure, InstanceKey successor) {
+        return "quorate-client recover -i " + ShellWord.of(failure.failed()) + " -d " + ShellWord.of(successor);
     }
 
     private RecoveryPlan plan(
@@ -303,7 +358,7 @@ public final class DeadPrimaryPlanner {
                 steps.promotion(successor, catchUp, repointPlan.moves()),
                 steps.makeWritable(successor.key()),
                 steps.repoint(successor.instance(), repointPlan.moves()),
-                policy.promotion().appliesMySqlPromotion() ? steps.fencing() : Plan.EMPTY,
+                new FencingSteps(policy, failure).fence(failure.failed()),
                 repointPlan.lostReplicas(),
                 lossDescriptions,
                 selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
@@ -312,6 +367,46 @@ public final class DeadPrimaryPlanner {
                 candidateSet.recoveryMethodName(),
                 roles,
                 acceptedRisk);
+    }
+
+    /**
+     * Plans how to open a successor that an interrupted failover has already disconnected. The plan moves no replica, because
+     * the intent says where each belongs.
+     *
+     * @param replicas the reachable servers that are to replicate from the successor
+     * @param unreachable the servers that have just failed to answer, each with the reason
+     */
+    public RecoveryPlan planOpening(
+            PrimaryFailure failure,
+            Instance successor,
+            List<Instance> replicas,
+            Map<InstanceKey, String> unreachable,
+            Optional<Acknowledgers> storedRecord) {
+        Optional<SemiSyncRoles> roles = FailoverRoles.reassign(failure, policy, successor, replicas, storedRecord);
+        PromotionSteps steps = new PromotionSteps(policy, failure, roles);
+        SortedMap<InstanceKey, String> lost = new TreeMap<>(unreachable);
+        OrphanedReplicas.unreachable(failure.topology(), failure.failed()).stream()
+                .map(Member::key)
+                .filter(key -> !key.equals(successor.key())
+                        && replicas.stream().noneMatch(replica -> replica.key().equals(key)))
+                .forEach(key -> lost.putIfAbsent(key, "it is unreachable"));
+        return new RecoveryPlan(
+                successor.key(),
+                Plan.EMPTY,
+                Plan.EMPTY,
+                successor.isReadOnly()
+                        ? steps.inheritSemiSync(successor, replicas).then(steps.makeWritable(successor.key()))
+                        : Plan.EMPTY,
+                Plan.EMPTY,
+                new FencingSteps(policy, failure).fence(failure.failed()),
+                lost,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                CandidateSet.of(failure, latestPositions(failure)).recoveryMethodName(),
+                roles,
+                Optional.empty());
     }
 
     /** The failed primary's transactions that the candidate has or can copy; empty if they are unknown. */
@@ -336,44 +431,6 @@ public final class DeadPrimaryPlanner {
             PrimaryFailure failure, Measurement measurement, ReplicaPosition successor) {
         return CompletenessCheck.describeShortfall(
                 CandidateSet.of(failure, measurement.positions()), successor, policy);
-    }
-
-    /**
-     * Sets the failed primary read-only, for privileged accounts too. If it is reachable, this must run before another
-     * server takes writes.
-     */
-    public Plan setReadOnly(PrimaryFailure failure) {
-        return new PromotionSteps(policy, failure).setReadOnly();
-    }
-
-    /**
-     * As {@link #setReadOnly}, for a primary that returns when the promotion can no longer be undone. Its semi-sync
-     * commits wait for replicas that are stopped, so the plan releases those commits, as fencing does.
-     */
-    public Plan setReturnedPrimaryReadOnly(PrimaryFailure failure) {
-        return new PromotionSteps(policy, failure).setReturnedPrimaryReadOnly();
-    }
-
-    /** Fences a candidate that may have been made writable, in the same way as a failed primary. */
-    public Plan fence(PrimaryFailure failure, InstanceKey candidate) {
-        return policy.promotion().appliesMySqlPromotion()
-                ? new PromotionSteps(policy, failure).fencing(candidate)
-                : Plan.EMPTY;
-    }
-
-    /** As {@link #setReadOnly} with a short timeout, for a reachable primary whose commits hang. */
-    public Plan setReadOnlyQuickly(PrimaryFailure failure) {
-        return new PromotionSteps(policy, failure).setReadOnlyQuickly();
-    }
-
-    /** Keeps clients off a reachable primary that cannot be set read-only. */
-    public Plan enableOfflineMode(PrimaryFailure failure) {
-        return new PromotionSteps(policy, failure).enableOfflineMode();
-    }
-
-    /** Makes the primary writable again after a failover that promoted no replica. */
-    public Plan restoreWrites(PrimaryFailure failure, boolean wasOfflineModeEnabled) {
-        return new PromotionSteps(policy, failure).restoreWrites(wasOfflineModeEnabled);
     }
 
     /** Detaches lost but reachable replicas from the dead primary, so that they do not follow it when it returns. */

@@ -72,10 +72,13 @@ final class FreezeSteps {
         if (isNonBlocking && keepsRelayLogsByStarting(candidate)) {
             steps.add(new Step.StartReplication(candidate.key(), channel, Step.Threads.SQL));
         }
-        steps.add(
-                isNonBlocking
-                        ? Step.StopReplication.withShortTimeout(candidate.key(), channel, Step.Threads.IO)
-                        : new Step.StopReplication(candidate.key(), channel, Step.Threads.IO));
+        // Stopping a stopped replica would undo the start that an operator may have sent since the last reading.
+        if (!candidate.wasStoppedByOperator()) {
+            steps.add(
+                    isNonBlocking
+                            ? Step.StopReplication.withShortTimeout(candidate.key(), channel, Step.Threads.IO)
+                            : new Step.StopReplication(candidate.key(), channel, Step.Threads.IO));
+        }
         Step readPositionsStep = new Step.ReadPositions(candidate.key());
         if (awaitsRelayLogs(candidate)) {
             Duration timeout = waitsForAllReplicas || canApplyInTime(candidate) ? applyTimeout : BRIEF_APPLY_TIMEOUT;

@@ -10,6 +10,8 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.RequiredGtids;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +31,7 @@ import java.util.Set;
  * @param otherCoPrimary empty if the failed server has no source
  * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
  *     last probe is known
+ * @param required the transactions that earlier recoveries have found, and that the failed server's last probe does not show
  */
 public record PrimaryFailure(
         Topology topology,
@@ -38,7 +41,8 @@ public record PrimaryFailure(
         Set<InstanceKey> stoppedByRecovery,
         Optional<InstanceKey> otherCoPrimary,
         Optional<LastWrites> finalWrites,
-        RecentTakeovers takeovers) {
+        RecentTakeovers takeovers,
+        Optional<GtidSet> required) {
 
     public PrimaryFailure {
         reprobedPositions = Map.copyOf(reprobedPositions);
@@ -59,7 +63,8 @@ public record PrimaryFailure(
                 Set.of(),
                 Optional.empty(),
                 Optional.empty(),
-                RecentTakeovers.NONE);
+                RecentTakeovers.NONE,
+                Optional.empty());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -71,7 +76,8 @@ public record PrimaryFailure(
                 Set.copyOf(replicas),
                 otherCoPrimary,
                 finalWrites,
-                takeovers);
+                takeovers,
+                required);
     }
 
     /** @param recoveries the whole recovery history */
@@ -85,7 +91,8 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                RecentTakeovers.of(topology, failedMember(), recoveries, statuses));
+                RecentTakeovers.of(topology, failedMember(), recoveries, statuses),
+                required);
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
@@ -97,7 +104,8 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                takeovers);
+                takeovers,
+                required);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
@@ -109,7 +117,8 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 finalWrites,
-                takeovers);
+                takeovers,
+                required);
     }
 
     /**
@@ -133,7 +142,24 @@ public record PrimaryFailure(
                 stoppedByRecovery,
                 otherCoPrimary,
                 Optional.of(lastWrites),
-                takeovers);
+                takeovers,
+                required);
+    }
+
+    /** Adds what the cluster's intent requires. The planner judges the transactions of the last probe by other rules. */
+    public PrimaryFailure withRequired(Optional<RequiredGtids> stored) {
+        Optional<GtidSet> unprobed = stored.flatMap(
+                gtids -> failedMember().instance().map(gtids::missingOn).orElseGet(() -> Optional.of(gtids.set())));
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                takeovers,
+                unprobed);
     }
 
     /**
@@ -157,7 +183,15 @@ public record PrimaryFailure(
         Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
         Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
         return new PrimaryFailure(
-                topology, failed, requiredSuccessor, reprobedPositions, stoppedByRecovery, key, finalWrites, takeovers);
+                topology,
+                failed,
+                requiredSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                key,
+                finalWrites,
+                takeovers,
+                required);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */

@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.plan.failover;
 
-import io.quorate.control.act.operations.plan.ClientStep;
-import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -19,7 +17,6 @@ import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +24,6 @@ import java.util.stream.Stream;
 
 /** Builds the steps that promote one replica and repoint the others to it. */
 final class PromotionSteps {
-
-    /** Bounds the time spent on a dead server. The recovery does not wait for the fencing of such a server. */
-    private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryPolicy policy;
     private final InstanceKey failedPrimary;
@@ -71,7 +65,7 @@ final class PromotionSteps {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
             steps.add(repointToFailedPrimary(coPrimary, catchUp));
         }
-        steps.addAll(inheritedSemiSyncSteps(coPrimary.instance(), moves));
+        steps.addAll(inheritedSemiSyncSteps(coPrimary.instance(), startedReplicas(moves)));
         if (!coPrimary.wasStoppedByOperator()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         }
@@ -99,30 +93,30 @@ final class PromotionSteps {
     }
 
     /** A resumed failover repeats these steps, because the interrupted one may have ended before them. */
-    Plan inheritSemiSync(Instance successor, List<Move> moves) {
-        List<Step> steps = roles.isEmpty() ? inheritedSemiSyncSteps(successor, moves) : List.of();
+    Plan inheritSemiSync(Instance successor, List<Instance> replicas) {
+        List<Step> steps = roles.isEmpty() ? inheritedSemiSyncSteps(successor, replicas) : List.of();
         return steps.isEmpty()
                 ? Plan.EMPTY
                 : Plan.of(requiredStage("Set up semi-sync on " + successor.key(), successor.key(), steps));
     }
 
-    private List<Step> inheritedSemiSyncSteps(Instance successor, List<Move> moves) {
+    private List<Step> inheritedSemiSyncSteps(Instance successor, List<Instance> replicas) {
         return Stream.concat(
-                        configureSemiSyncStep(successor, moves).stream(),
-                        enableSemiSyncSourceStep(successor, moves).stream())
+                        configureSemiSyncStep(successor, replicas).stream(),
+                        enableSemiSyncSourceStep(successor, replicas).stream())
                 .toList();
     }
 
-    private Optional<Step> configureSemiSyncStep(Instance successor, List<Move> moves) {
+    private Optional<Step> configureSemiSyncStep(Instance successor, List<Instance> replicas) {
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                 .filter(oldPrimary -> policy.promotion().appliesMySqlPromotion())
                 .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
-                        oldPrimary.semiSync(), successor.semiSync(), semiSyncReplicaCount(moves)))
+                        oldPrimary.semiSync(), successor.semiSync(), semiSyncReplicaCount(replicas)))
                 .map(settings -> new SettingStep.ConfigureSemiSync(successor.key(), settings));
     }
 
-    private Optional<Step> enableSemiSyncSourceStep(Instance successor, List<Move> moves) {
-        boolean shouldEnable = successor.semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
+    private Optional<Step> enableSemiSyncSourceStep(Instance successor, List<Instance> replicas) {
+        boolean shouldEnable = successor.semiSync().priority() > 0 || inheritsSemiSyncSource(successor, replicas);
         return shouldEnable
                         && policy.promotion().appliesMySqlPromotion()
                         && successor.semiSync().isAvailable()
@@ -135,22 +129,27 @@ final class PromotionSteps {
      * setting may be off on the successor because that server was itself fenced in an earlier failover. The setting
      * stays off if too few of the repointed replicas use semi-sync, because the first write would then hang.
      */
-    private boolean inheritsSemiSyncSource(Instance successor, List<Move> moves) {
+    private boolean inheritsSemiSyncSource(Instance successor, List<Instance> replicas) {
         SemiSync successorSemiSync = successor.semiSync();
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                         .filter(oldPrimary -> oldPrimary.semiSync().sourceEnabled())
                         .isPresent()
                 && !successorSemiSync.sourceEnabled()
-                && semiSyncReplicaCount(moves) >= Math.max(1, successorSemiSync.waitForReplicas());
+                && semiSyncReplicaCount(replicas) >= Math.max(1, successorSemiSync.waitForReplicas());
     }
 
-    private static long semiSyncReplicaCount(List<Move> moves) {
+    private static long semiSyncReplicaCount(List<Instance> replicas) {
+        return replicas.stream()
+                .filter(replica -> replica.semiSync().replicaEnabled())
+                .count();
+    }
+
+    private static List<Instance> startedReplicas(List<Move> moves) {
         return moves.stream()
                 .map(Move::replica)
                 .filter(replica -> !replica.wasStoppedByOperator())
                 .map(Candidate::instance)
-                .filter(replica -> replica.semiSync().replicaEnabled())
-                .count();
+                .toList();
     }
 
     /** Includes the managed semi-sync settings, because a resumed failover repeats this plan but not the promotion. */
@@ -179,7 +178,7 @@ final class PromotionSteps {
         if (policy.promotion().appliesMySqlPromotion()) {
             steps.add(new Step.ResetReplication(key, channel));
             if (roles.isEmpty()) {
-                steps.addAll(inheritedSemiSyncSteps(successor.instance(), moves));
+                steps.addAll(inheritedSemiSyncSteps(successor.instance(), startedReplicas(moves)));
             }
         } else if (policy.promotion().detachesIfNotApplied()) {
             steps.add(new Step.DetachSource(key, channel, failedPrimary));
@@ -205,7 +204,10 @@ final class PromotionSteps {
         return new Plan(stages);
     }
 
-    /** A replica that an operator had stopped is repointed but not started. */
+    /**
+     * A replica that an operator had stopped is repointed but not started. Its I/O thread is not stopped again: if the operator
+     * has started it since, the server refuses the change of source, and the convergence then keeps the replica running.
+     */
     private ServerSteps repoint(Move move, Instance source) {
         Candidate replica = move.replica();
         InstanceKey key = replica.key();
@@ -214,7 +216,8 @@ final class PromotionSteps {
         // first.
         List<Step> steps = new ArrayList<>(
                 move.appliesRelayLogsFirst() ? new CatchUpSteps(policy).relayLogApplySteps(replica) : List.of());
-        steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
+        steps.add(new Step.StopReplication(
+                key, channel, replica.wasStoppedByOperator() ? Step.Threads.SQL : Step.Threads.BOTH));
         if (move.positioningMethod() == PositioningMethod.PSEUDO_GTID) {
             steps.add(new Step.ReadPositions(key));
         }
@@ -227,105 +230,6 @@ final class PromotionSteps {
                     new Step.AwaitReplicating(key, channel, policy.lostServers().repointTimeout()));
         }
         return new ServerSteps(key, FailurePolicy.MARK_LOST, steps);
-    }
-
-    /**
-     * Fences the failed primary. Each step runs only if the previous one succeeded. The server is set read-only, then
-     * its clients are disconnected so that they look for the new primary. Commits that wait for a semi-sync
-     * acknowledgement are released last, when no client is left to see them succeed.
-     */
-    Plan fencing() {
-        return fencing(failedPrimary);
-    }
-
-    /** As {@link #fencing()}, for any server that may be writable. */
-    Plan fencing(InstanceKey server) {
-        List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(
-                server, /* readOnly= */ true, /* superReadOnly= */ true, FENCING_TIMEOUT, /* isForced= */ true));
-        steps.add(new ClientStep.DisconnectClients(server));
-        if (isSemiSyncSource(server)) {
-            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
-        }
-        failure.topology()
-                .member(server)
-                .flatMap(Member::instance)
-                .filter(oldPrimary -> policy.promotion().movesScheduledEvents())
-                .flatMap(EventHandover::disableEventsStep)
-                .ifPresent(steps::add);
-        return Plan.of(Stage.of("Try to fence " + server, new ServerSteps(server, FailurePolicy.REPORT_ONLY, steps)));
-    }
-
-    private boolean isSemiSyncSource(InstanceKey server) {
-        return failure.topology()
-                .member(server)
-                .flatMap(Member::instance)
-                .filter(instance -> instance.semiSync().sourceEnabled())
-                .isPresent();
-    }
-
-    /**
-     * Sets the failed primary read-only, including {@code super_read_only}. Privileged accounts must be blocked too,
-     * because two writable servers are worse than none.
-     */
-    Plan setReadOnly() {
-        return setReadOnly(FENCING_TIMEOUT, /* isForced= */ false);
-    }
-
-    Plan setReturnedPrimaryReadOnly() {
-        return setReadOnly(FENCING_TIMEOUT, isSemiSyncSource(failedPrimary));
-    }
-
-    /**
-     * As {@code setReadOnly()} with a short timeout. For a server whose commits hang, where the statement would wait
-     * for those commits.
-     */
-    Plan setReadOnlyQuickly() {
-        return setReadOnly(Duration.ofSeconds(1), /* isForced= */ false);
-    }
-
-    private Plan setReadOnly(Duration timeout, boolean isForced) {
-        return Plan.of(Stage.of(
-                "Try to set " + failedPrimary + " read-only",
-                ServerSteps.of(
-                        failedPrimary,
-                        FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(
-                                failedPrimary, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced))));
-    }
-
-    /**
-     * Enables {@code offline_mode} on a primary that cannot be set read-only because its commits hang. Afterwards no
-     * client gets a reply to a write.
-     */
-    Plan enableOfflineMode() {
-        return Plan.of(Stage.of(
-                "Enable offline_mode on " + failedPrimary,
-                ServerSteps.of(
-                        failedPrimary,
-                        FailurePolicy.REPORT_ONLY,
-                        new SettingStep.SetOfflineMode(failedPrimary, true))));
-    }
-
-    /** Undoes {@link #setReadOnly()} and {@link #enableOfflineMode}. Each part runs even if the other fails. */
-    Plan restoreWrites(boolean wasOfflineModeEnabled) {
-        List<Stage> stages = new ArrayList<>();
-        stages.add(Stage.of(
-                "Make " + failedPrimary + " writable again",
-                ServerSteps.of(
-                        failedPrimary,
-                        FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(
-                                failedPrimary, /* readOnly= */ false, /* superReadOnly= */ false, FENCING_TIMEOUT))));
-        if (wasOfflineModeEnabled) {
-            stages.add(Stage.of(
-                    "Disable offline_mode on " + failedPrimary,
-                    ServerSteps.of(
-                            failedPrimary,
-                            FailurePolicy.REPORT_ONLY,
-                            new SettingStep.SetOfflineMode(failedPrimary, false))));
-        }
-        return new Plan(stages);
     }
 
     Plan detach(List<Member> replicas) {

@@ -27,6 +27,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.nodes.NodesReport;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,6 +77,7 @@ public final class ReadinessEvaluator {
      * The current state of the cluster and of the Quorate nodes.
      *
      * @param leader the leading node; empty if none is known
+     * @param required the transactions that the cluster's intent requires of a primary
      */
     public record ClusterSnapshot(
             Topology topology,
@@ -85,7 +87,8 @@ public final class ReadinessEvaluator {
             RecoveryGate.GateState gateState,
             Optional<String> leader,
             Instant now,
-            NodesReport nodes) {
+            NodesReport nodes,
+            Optional<RequiredGtids> required) {
 
         public ClusterSnapshot {
             diagnoses = List.copyOf(diagnoses);
@@ -197,6 +200,7 @@ public final class ReadinessEvaluator {
         return isSimulated
                 ? failure
                 : failure.withReprobedPositionsFromTopology()
+                        .withRequired(snapshot.required())
                         .withRecentTakeovers(
                                 snapshot.gateState().recoveries(),
                                 snapshot.gateState().serverStatuses());

@@ -150,10 +150,6 @@ public record TakeoverPlan(
                 : Plan.EMPTY;
     }
 
-    public Plan copyReplicationAccount() {
-        return steps.copyReplicationAccount();
-    }
-
     /**
      * Makes the old primary a replica of the new one.
      *

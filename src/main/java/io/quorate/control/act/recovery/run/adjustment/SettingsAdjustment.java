@@ -22,7 +22,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.util.List;
@@ -182,8 +181,7 @@ public final class SettingsAdjustment implements Procedure {
                 .log()
                 .state()
                 .clusterIntents()
-                .ofPrimary(primary)
-                .flatMap(ClusterIntent::required)
+                .requiredOf(primary)
                 .map(RequiredGtids::set);
         return probedTopology
                 .member(primary)

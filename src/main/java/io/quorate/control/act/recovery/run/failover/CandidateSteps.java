@@ -6,7 +6,6 @@ import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
 import java.util.List;
@@ -17,12 +16,12 @@ import java.util.List;
 final class CandidateSteps {
 
     private final RecoveryContext context;
-    private final DeadPrimaryPlanner planner;
+
     private final FailoverState state;
 
-    CandidateSteps(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state) {
+    CandidateSteps(RecoveryContext context, FailoverState state) {
         this.context = context;
-        this.planner = planner;
+
         this.state = state;
     }
 
@@ -84,7 +83,7 @@ final class CandidateSteps {
         context.services()
                 .activity()
                 .fences()
-                .fenceCandidate(context, candidate, planner.fence(state.failure, candidate));
+                .fenceCandidate(context, candidate, state.fencing().fence(candidate));
     }
 
     void recordNotPromoted(String reason) {

@@ -54,6 +54,20 @@ final class FailoverAborted extends Exception {
         }
     }
 
+    /** Continuing after the freeze would lose what the primary has committed since its return. */
+    static FailoverAborted primaryIsBack(String evidence) {
+        return new FailoverAborted(
+                Undo.REPLICAS_ONLY,
+                "the primary came back while the replicas' I/O threads were stopped: " + evidence
+                        + "; restarting the I/O threads; no replica is promoted");
+    }
+
+    static void throwIfPrimaryIsBack(Optional<String> evidence) throws FailoverAborted {
+        if (evidence.isPresent()) {
+            throw primaryIsBack(evidence.get());
+        }
+    }
+
     /** The errors that a refusal adds to the recovery's result. */
     static List<String> reasonsFor(Refusal refusal) {
         List<String> reasons = new ArrayList<>(refusal.reasons());

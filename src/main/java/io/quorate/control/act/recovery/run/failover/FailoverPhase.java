@@ -38,4 +38,11 @@ enum FailoverPhase {
             case REPOINT -> false;
         };
     }
+
+    boolean mayHaveResetCandidate() {
+        return switch (this) {
+            case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT -> true;
+            case INSPECT, FREEZE, SELECT, CATCH_UP, FENCE -> false;
+        };
+    }
 }

@@ -1,11 +1,15 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.failover.FencingSteps;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
@@ -14,6 +18,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.gtid.GtidSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +55,6 @@ final class FailoverState {
      */
     boolean hasAbandonedPromotion;
 
-    /** The server that an interrupted recovery has promoted, if it no longer answers. */
-    Optional<InstanceKey> unreachableSuccessor = Optional.empty();
-
     /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
 
@@ -82,6 +84,7 @@ final class FailoverState {
                         failed,
                         request.designatedSuccessor())
                 .withStoppedByRecovery(stoppedByQuorate(context))
+                .withRequired(context.intent().earlier().required())
                 .withRecentTakeovers(
                         history.recoveries(), history.serverStatuses().byKey());
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
@@ -134,6 +137,34 @@ final class FailoverState {
                         .flatMap(Member::instance)
                         .ifPresent(replica -> context.intent().add(replica, threads)));
         context.intent().proposeStop(planned.stoppedReplicas());
+    }
+
+    FencingSteps fencing() {
+        return new FencingSteps(context.policy(), failure);
+    }
+
+    /**
+     * Makes the successor the primary of the intent and of the cluster's records, which fences the old primary.
+     *
+     * @param held the successor's transactions; empty to keep the required GTIDs
+     */
+    void publish(InstanceKey successor, Optional<GtidSet> held) {
+        // A publication names the last candidate of this attempt, which may be another server.
+        boolean isPublished =
+                held.isEmpty() && context.intent().current().primary().equals(successor);
+        context.propose(new PromotionChanges(context.request(), context.policy())
+                .forFailover(successor, held, context.services()).stream()
+                        .filter(change -> !(isPublished && change instanceof RecoveryChange.PublishSuccessor))
+                        .toList());
+        context.intent().promote(successor);
+        resetCandidates.remove(successor);
+    }
+
+    /** Leaves it to the reconciler to attach the candidates that were given up. */
+    void tagResetCandidates() {
+        resetCandidates.forEach(candidate -> new PausedWrites(context)
+                .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
+                .ifPresent(context::record));
     }
 
     /** Adds the reason to the recovery's errors and to its timeline. */

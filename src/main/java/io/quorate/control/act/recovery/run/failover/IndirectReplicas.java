@@ -1,6 +1,8 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.control.act.recovery.plan.Freeze;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -14,24 +16,45 @@ import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Brings the replicas of a replica into a failover once that replica is lost. They may hold its last transactions. */
 record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state) {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** A replica that has restarted without its last transactions counts as lost, because its own replicas may hold them. */
+    void dropSourcesThatLostTransactions(Measurement earlier) {
+        for (ReplicaPosition position : state.measurement.positions().values()) {
+            InstanceKey key = position.key();
+            boolean hasLost = Stream.of(earlier.positions(), state.failure.reprobedPositions())
+                    .flatMap(positions -> Stream.ofNullable(positions.get(key)))
+                    .flatMap(before -> before.executed().stream())
+                    .anyMatch(held -> position.executed()
+                            .filter(now -> !now.contains(held))
+                            .isPresent());
+            if (hasLost && hasGtidReplica(state.failure.topology(), key)) {
+                state.measurement = state.measurement.withFailure(key, "it has lost transactions in a restart");
+            }
+        }
+    }
+
+    private static boolean hasGtidReplica(Topology topology, InstanceKey source) {
+        return topology.member(source).filter(Member::isCoPrimary).isEmpty()
+                && topology.replicasOf(source).stream()
+                        .anyMatch(replica -> replica.isLastCheckValid()
+                                && replica.channel()
+                                        .filter(ReplicationChannel::usesGtid)
+                                        .isPresent());
+    }
+
     /** Treats the failed replicas as if they had been down at the diagnosis. Returns whether the freeze has grown. */
     boolean addToFreeze() throws FailoverAborted {
         Topology topology = state.failure.topology();
         List<Member> lostSources = topology.members().stream()
                 .filter(member -> member.isLastCheckValid()
-                        && !member.isCoPrimary()
                         && state.measurement.failures().containsKey(member.key())
-                        && topology.replicasOf(member.key()).stream()
-                                .anyMatch(replica -> replica.isLastCheckValid()
-                                        && replica.channel()
-                                                .filter(ReplicationChannel::usesGtid)
-                                                .isPresent()))
+                        && hasGtidReplica(topology, member.key()))
                 .toList();
         if (lostSources.isEmpty()) {
             return false;

@@ -5,12 +5,9 @@ import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.run.StatusWriter;
-import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
-import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.PausedWrites;
-import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
@@ -25,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Stops writes on a primary that may still be running during its failover, and re-enables them if no replica is
@@ -38,8 +34,7 @@ final class LivePrimary {
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
-    private final DeadPrimaryPlanner planner;
-    private final Progress progress;
+    private final FailoverState state;
     /** Whether this recovery, or the interrupted one that it resumes, may have set the primary read-only. */
     private boolean mayBeReadOnly;
 
@@ -49,11 +44,10 @@ final class LivePrimary {
     private boolean hasStoppedWrites;
     private boolean hasConfirmedReadOnly;
 
-    LivePrimary(RecoveryContext context, DeadPrimaryPlanner planner, Progress progress) {
+    LivePrimary(RecoveryContext context, FailoverState state) {
         this.context = context;
         this.request = context.request();
-        this.planner = planner;
-        this.progress = progress;
+        this.state = state;
         this.mayBeReadOnly = request.inheritedIntent().isPresent();
         this.mayBeOffline = mayBeReadOnly;
     }
@@ -68,7 +62,8 @@ final class LivePrimary {
     }
 
     /** The semi-sync replicas that the freeze could not stop, if the primary may still be taking writes. */
-    List<InstanceKey> unstoppedAcknowledgers(PrimaryFailure failure, Measurement measurement) {
+    List<InstanceKey> unstoppedAcknowledgers() {
+        PrimaryFailure failure = state.failure;
         Topology topology = failure.topology();
         boolean mayAwaitAcknowledgements = request.primaryMayBeRunning()
                 && !hasStoppedWrites
@@ -78,7 +73,7 @@ final class LivePrimary {
         return topology.replicasOf(failure.failed()).stream()
                 .filter(replica -> mayAwaitAcknowledgements && SemiSyncCluster.isAcknowledging(replica))
                 .map(Member::key)
-                .filter(measurement.connectingReplicas()::contains)
+                .filter(state.measurement.connectingReplicas()::contains)
                 .toList();
     }
 
@@ -89,7 +84,8 @@ final class LivePrimary {
      *
      * @throws FailoverAborted if the primary may still take writes and the failover is not forced
      */
-    void stopWrites(PrimaryFailure failure) throws FailoverAborted {
+    void stopWrites() throws FailoverAborted {
+        PrimaryFailure failure = state.failure;
         boolean cannotCommit = request.primaryCannotWrite();
         boolean refusesClients = request.primaryRefusesClients();
         mayBeReadOnly = true;
@@ -106,8 +102,10 @@ final class LivePrimary {
         if (wasWritable && isReachable) {
             recordPendingUndo(failure, startedAt);
         }
-        PlanReport report =
-                context.run(cannotCommit ? planner.setReadOnlyQuickly(failure) : planner.setReadOnly(failure));
+        PlanReport report = context.run(
+                cannotCommit
+                        ? state.fencing().setReadOnlyQuickly()
+                        : state.fencing().setReadOnly());
         if (report.guardRejection().isPresent()) {
             throw FailoverAborted.interrupted(report.guardRejection().get());
         }
@@ -128,14 +126,15 @@ final class LivePrimary {
         } else {
             String warning = failure.failed() + " could not be set read-only and may still accept writes";
             for (ServerStepsReport failedSteps : report.failures()) {
-                progress.addError(warning + ": " + failedSteps.describeState());
+                state.progress.addError(warning + ": " + failedSteps.describeState());
                 context.record(warning);
             }
         }
     }
 
     /** For a resumed promotion: the first attempt may have failed to stop the writes, or the primary may have restarted. */
-    void stopWritesAgain(PrimaryFailure failure) throws FailoverAborted {
+    void stopWritesAgain() throws FailoverAborted {
+        PrimaryFailure failure = state.failure;
         if (!request.primaryMayBeRunning()
                 || request.primaryCannotWrite()
                 || context.probe(failure.failed(), PROBE_TIMEOUT)
@@ -143,12 +142,12 @@ final class LivePrimary {
                         .orElse(true)) {
             return;
         }
-        warn(failure.failed() + " was still writable, so the successor may lack its last commits");
-        PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(failure));
+        state.recordError(failure.failed() + " was still writable, so the successor may lack its last commits");
+        PlanReport report = context.run(state.fencing().setReturnedPrimaryReadOnly());
         FailoverAborted.throwIfInterrupted(report.guardRejection());
         report.failures()
-                .forEach(steps -> warn(failure.failed() + " could not be set read-only and may still accept writes: "
-                        + steps.describeState()));
+                .forEach(steps -> state.recordError(failure.failed()
+                        + " could not be set read-only and may still accept writes: " + steps.describeState()));
     }
 
     private void recordPendingUndo(PrimaryFailure failure, Instant since) throws FailoverAborted {
@@ -165,7 +164,7 @@ final class LivePrimary {
             recordOfflineMode(failure.failed());
             mayBeOffline = true;
             hasStoppedWrites =
-                    context.run(planner.enableOfflineMode(failure)).failures().isEmpty();
+                    context.run(state.fencing().enableOfflineMode()).failures().isEmpty();
         }
         if (hasStoppedWrites) {
             return;
@@ -203,29 +202,59 @@ final class LivePrimary {
     }
 
     /**
-     * Undoes {@link #stopWrites}, because a faulty primary is better than none. A fenced primary stays as it is,
-     * because its successor may have taken writes. A forced failover is undone by {@link FailoverUndo}.
+     * Restores the writes that a failover without a successor has stopped, because a faulty primary is better than none.
+     * Returns why the steps were interrupted, if they were.
      *
-     * @return why the step was interrupted, such as a lost lease; empty if it was not interrupted
+     * @param phase the phase in which the failover has ended
      */
-    Optional<String> restoreWrites(PrimaryFailure failure, Set<InstanceKey> possibleWriters) {
-        if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
-            PausedWrites writes = new PausedWrites(context);
-            PausedWrites.Result result = writes.restore(
-                    planner.restoreWrites(failure, mayBeOffline),
-                    writes.requirements(context.firstAttemptAt(), possibleWriters),
-                    context.guard(),
-                    Duration.ZERO);
-            if (!result.isRestored()) {
-                warn(result.description());
-            }
-            return result.interruption();
+    Optional<String> restoreWrites(Undo undo, FailoverPhase phase) {
+        PausedWrites writes = new PausedWrites(context);
+        if (!undo.restoresWrites() && phase.mayHaveResetCandidate()) {
+            // The failover's error tells the operator to use its candidate.
+            writes.cancel();
+            return Optional.empty();
         }
-        return Optional.empty();
+        if (!undo.restoresWrites() && !state.hasPrimaryReturnedLate) {
+            return Optional.empty();
+        }
+        return restoreFaultyPrimary(writes).or(() -> recordLateReturn(writes)).or(() -> restoreTaggedPrimary(writes));
     }
 
-    private void warn(String message) {
-        progress.addError(message);
-        context.record(message);
+    /** Needs no probe, which a primary that cannot commit or refuses clients may not answer. */
+    private Optional<String> restoreFaultyPrimary(PausedWrites writes) {
+        if (!mayBeReadOnly || !(request.primaryCannotWrite() || request.primaryRefusesClients())) {
+            return Optional.empty();
+        }
+        PausedWrites.Result result = writes.restore(
+                state.fencing().restoreWrites(mayBeOffline),
+                writes.requirements(context.firstAttemptAt(), state.fencedCandidates),
+                context.guard(),
+                Duration.ZERO);
+        if (!result.isRestored()) {
+            state.recordError(result.description());
+        }
+        return result.interruption();
+    }
+
+    /** Setting a returned primary read-only also disables its semi-sync if commits are waiting. */
+    private Optional<String> recordLateReturn(PausedWrites writes) {
+        return request.topology()
+                .member(state.failure.failed())
+                .filter(primary -> state.hasPrimaryReturnedLate)
+                .flatMap(primary -> primary.instance()
+                        .filter(server -> !server.isReadOnly())
+                        .flatMap(server -> primary.observation()
+                                .lastSeen()
+                                .flatMap(seenAt -> writes.commit(
+                                        primary.key(), seenAt, server.semiSync().sourceEnabled()))));
+    }
+
+    private Optional<String> restoreTaggedPrimary(PausedWrites writes) {
+        if (!request.primaryMayBeRunning() && !state.hasPrimaryReturnedLate) {
+            return Optional.empty();
+        }
+        Optional<PausedWrites.Result> result = writes.restoreIfTagged(state.failure.topology(), state.fencedCandidates);
+        result.map(PausedWrites.Result::description).ifPresent(state::recordError);
+        return result.flatMap(PausedWrites.Result::interruption);
     }
 }

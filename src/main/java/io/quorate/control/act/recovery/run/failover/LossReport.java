@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -82,6 +83,21 @@ final class LossReport {
                                     + successor
                                     + " may lack acknowledged commits. Compare the servers' GTIDs before rebuilding the old primary"));
         }
+    }
+
+    /** A semi-sync replica that was planned to follow the successor, and could not, may have acknowledged further commits. */
+    void addCommitsOfUnstoppedReplicas(Measurement measurement, Set<InstanceKey> lostReplicas) {
+        measurement.connectingReplicas().stream()
+                .filter(key ->
+                        lostReplicas.contains(key) && !plan.lostReplicas().containsKey(key))
+                .filter(key -> failure.topology()
+                        .member(key)
+                        .filter(replica -> SemiSyncCluster.semiSync(replica).mayAcknowledge())
+                        .isPresent())
+                .forEach(key -> risks.add(new CommitRisk(
+                        Certainty.POSSIBLE,
+                        key + " could not be stopped in time, and may have acknowledged commits that " + successor
+                                + " lacks. Compare the servers' GTIDs before rebuilding it")));
     }
 
     /** Adds what an interrupted recovery has stored. A resumed promotion can no longer compare the servers. */

@@ -61,7 +61,7 @@ final class Opening {
         }
         pingedAt = context.tasks().nanoTime();
         LateReturnWatch watch = LateReturnWatch.start(
-                context, oldPrimary::isReachable, planner.setReturnedPrimaryReadOnly(state.failure));
+                context, oldPrimary::isReachable, state.fencing().setReturnedPrimaryReadOnly());
         PlanReport report;
         try (watch) {
             report = finishIfInDoubt(attempt(candidate.plan.makeWritable()));
@@ -72,7 +72,7 @@ final class Opening {
                     state.failure.failed() + " came back while " + candidate.key()
                             + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
         }
-        return new CandidateSteps(context, planner, state).evaluateReport(candidate, report);
+        return new CandidateSteps(context, state).evaluateReport(candidate, report);
     }
 
     private PlanReport attempt(Plan plan) throws FailoverAborted {
@@ -115,8 +115,8 @@ final class Opening {
         }
         PlanReport report = context.run(
                 isOldPrimary
-                        ? planner.setReturnedPrimaryReadOnly(state.failure)
-                        : planner.fence(state.failure, server));
+                        ? state.fencing().setReturnedPrimaryReadOnly()
+                        : state.fencing().fence(server));
         FailoverAborted.throwIfInterrupted(report.guardRejection());
         if (!report.failures().isEmpty() && isOldPrimary && !candidate.mayBeWritable) {
 

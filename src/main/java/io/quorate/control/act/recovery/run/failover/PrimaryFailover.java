@@ -11,7 +11,6 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.Measurement;
-import io.quorate.control.act.recovery.plan.PlanResult;
 import io.quorate.control.act.recovery.plan.Preparation;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.Refusal;
@@ -20,17 +19,18 @@ import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.control.act.recovery.plan.failover.StalledCatchUp;
 import io.quorate.control.act.recovery.run.Blockages;
+import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,20 +38,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a failed primary with one of its replicas. Start at {@link #failOver}; the methods below it follow the order
- * of the {@link FailoverPhase phases}. {@link FailedPrimary} holds the checks on the old primary, and
- * {@link Repointing} the work after the promotion. To "freeze" means to stop the replicas' I/O threads and read their
+ * of the {@link FailoverPhase phases}. {@link FailedPrimary} holds the checks on the old primary, {@link CandidateSelection}
+ * the choice, and {@link Repointing} the work after the promotion. To "freeze" means to stop the replicas' I/O threads and read their
  * positions.
  *
  * <p>A phase ends in one of three ways. It succeeds; it returns {@code false}, so that the failover freezes the
- * replicas and selects a candidate again; or it throws {@link FailoverAborted}, which {@link FailoverUndo} handles.
+ * replicas and selects a candidate again; or it throws {@link FailoverAborted}, and the servers return to the intent.
  *
  * <p>If the old primary comes back before the candidate's replication is reset, the failover is aborted. If it comes
  * back later, it is set read-only before the candidate becomes writable.
  */
 public final class PrimaryFailover implements Procedure {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrimaryFailover.class);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -60,14 +65,11 @@ public final class PrimaryFailover implements Procedure {
     private final IntentWriter intentWriter;
     private final FailedPrimary oldPrimary;
     private final LivePrimary livePrimary;
-    private final BlockedCandidates blockedCandidates;
+    private final CandidateSelection selection;
     private final UnavailableTransactions unavailableTransactions;
     private final PhaseTimer phaseTimer;
     private final FailoverState state;
     private final CandidateSteps candidateSteps;
-    private final ApplierRetry applierRetry;
-    private final Resumption resumption;
-    private final FailoverUndo undo;
 
     public PrimaryFailover(RecoveryContext context) {
         this.context = context;
@@ -77,14 +79,11 @@ public final class PrimaryFailover implements Procedure {
         this.intentWriter = context.intent();
         this.state = new FailoverState(context);
         this.oldPrimary = new FailedPrimary(context, state.failure);
-        this.livePrimary = new LivePrimary(context, planner, state.progress);
-        this.blockedCandidates = new BlockedCandidates(context, planner);
+        this.livePrimary = new LivePrimary(context, state);
         this.unavailableTransactions = new UnavailableTransactions(planner);
         this.phaseTimer = new PhaseTimer(context);
-        this.candidateSteps = new CandidateSteps(context, planner, state);
-        this.applierRetry = new ApplierRetry(context, state);
-        this.resumption = new Resumption(context, planner, intentWriter, state, candidateSteps);
-        this.undo = new FailoverUndo(context, state, livePrimary, phaseTimer);
+        this.candidateSteps = new CandidateSteps(context, state);
+        this.selection = new CandidateSelection(context, planner, state, oldPrimary, livePrimary, phaseTimer);
     }
 
     @Override
@@ -109,35 +108,33 @@ public final class PrimaryFailover implements Procedure {
         try {
             return failOver();
         } catch (FailoverAborted aborted) {
-            return undo.run(aborted);
+            return abort(aborted);
         } catch (RuntimeException e) {
-            return undo.run(undo.afterInternalError(e));
+            return abort(afterInternalError(e));
         } finally {
             phaseTimer.stop();
         }
     }
 
     private ProcedureResult failOver() throws FailoverAborted {
-        Optional<ChosenCandidate> alreadyPromoted = resumption.findPromotedCandidate();
-        if (alreadyPromoted.isPresent()) {
-            alreadyPromoted.get().isInherited = true;
-            livePrimary.stopWritesAgain(state.failure);
-            if (makeWritable(alreadyPromoted.get())) {
-                return repoint(alreadyPromoted.get());
+        EarlierCandidates earlier = new EarlierCandidates(context, planner, state);
+        ChosenCandidate promoted = earlier.findPromoted().orElse(null);
+        if (promoted != null) {
+            livePrimary.stopWritesAgain();
+            if (makeWritable(promoted)) {
+                return repoint(promoted);
             }
-            resumption.abandonPromotion(alreadyPromoted.get().key());
+            earlier.giveUp(promoted);
         }
-        resumption.returnCandidates();
+        earlier.returnToOldPrimary();
         inspect();
         awaitIntent();
         stopWritesOnLivePrimary();
         releaseSemiSyncWaits();
         AcknowledgerRecheck.awaitReconnects(context, state.failure);
-
         ChosenCandidate candidate;
         do {
-            freeze();
-            candidate = select();
+            candidate = selection.next();
         } while (!(catchUp(candidate) && fence(candidate) && promote(candidate) && makeWritable(candidate)));
         return repoint(candidate);
     }
@@ -194,7 +191,7 @@ public final class PrimaryFailover implements Procedure {
     /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
     private void stopWritesOnLivePrimary() throws FailoverAborted {
         if (request.primaryMayBeRunning()) {
-            livePrimary.stopWrites(state.failure);
+            livePrimary.stopWrites();
             state.failure = new LastCommitWait(context, planner).await(state.failure, livePrimary.hasStoppedWrites());
         }
     }
@@ -209,89 +206,6 @@ public final class PrimaryFailover implements Procedure {
             state.failure = SemiSyncRelease.withSourceSideDisabled(
                     state.failure, Progress.changedServers(context.run(releasePlan)));
         }
-    }
-
-    // Freeze
-
-    /** Stops the replicas' I/O threads and reads their positions, which are then final. */
-    private void freeze() throws FailoverAborted {
-        do {
-            phaseTimer.enter(FailoverPhase.FREEZE);
-            Set<InstanceKey> notApplyingReplicas = new HashSet<>(state.blockedReplicas.keySet());
-            notApplyingReplicas.addAll(state.measurement.stalledCandidates().keySet());
-            PlanReport report = context.run(state.freeze
-                    .withoutRelayLogWait(notApplyingReplicas)
-                    .planWithout(state.measurement.failures().keySet()));
-            state.progress.addParticipants(report);
-            FailoverAborted.throwIfInterrupted(report.guardRejection());
-            state.measurement =
-                    state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
-        } while (oldPrimary.waitIfOnlyStalled(state.measurement)
-                || new IndirectReplicas(context, planner, state).addToFreeze()
-                || applierRetry.run());
-        state.measurement = AcknowledgerRecheck.run(context, state.failure, state.measurement);
-    }
-
-    // Select
-
-    /**
-     * Chooses the candidate. If waiting for a blocked replica would give a better candidate, waits and then freezes the
-     * replicas again.
-     */
-    private ChosenCandidate select() throws FailoverAborted {
-        while (true) {
-            phaseTimer.enter(FailoverPhase.SELECT);
-            PlanResult decision = planner.decide(state.failure, state.measurement);
-            if (decision instanceof Refusal refusal) {
-                if (!canAwaitIoThreads()) {
-                    throw new FailoverAborted(Undo.RESTORE_WRITES, refusal);
-                }
-                awaitIoThreadsInNextFreeze("no other replica may be promoted");
-            } else if (decision instanceof RecoveryPlan plan && !waitForBetterCandidate(plan)) {
-                return new ChosenCandidate(plan);
-            }
-            freeze();
-        }
-    }
-
-    /** Returns false if the plan should be carried out now. */
-    private boolean waitForBetterCandidate(RecoveryPlan plan) throws FailoverAborted {
-        Optional<String> reason = blockedCandidates
-                .reasonToAwaitIoThreads(state.failure, plan, state.measurement)
-                .or(() -> livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
-                        .filter(replica -> !state.blockedReplicas.containsKey(replica))
-                        .findFirst()
-                        .map(replica -> replica + " could acknowledge further commits"));
-        if (reason.isPresent() && canAwaitIoThreads()) {
-            awaitIoThreadsInNextFreeze(reason.get());
-            return true;
-        }
-        List<ReplicaPosition> awaitedReplicas =
-                blockedCandidates.replicasWorthAwaiting(state.failure, plan, state.measurement);
-        if (awaitedReplicas.isEmpty()) {
-            return false;
-        }
-        try (FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn()) {
-            blockedCandidates.awaitAnyUnblocked(awaitedReplicas, poll).forEach(state.blockedReplicas::remove);
-            abortIfPrimaryIsBack(poll.evidence());
-        }
-        return true;
-    }
-
-    /**
-     * Whether an I/O thread is still connecting, and a further freeze could wait for it to stop. The first freeze does
-     * not wait for a thread that is connecting to a hung primary.
-     */
-    private boolean canAwaitIoThreads() {
-        return !state.measurement.connectingReplicas().isEmpty() && state.freeze.hasBlockingAlternative();
-    }
-
-    private void awaitIoThreadsInNextFreeze(String reason) {
-        for (InstanceKey replica : state.measurement.connectingReplicas()) {
-            context.record("the I/O thread of " + replica + " has not stopped. If it is waiting for a response from "
-                    + state.failure.failed() + ", STOP REPLICA takes up to a minute; " + reason);
-        }
-        state.freeze = state.freeze.asBlocking();
     }
 
     // Catch up
@@ -325,7 +239,7 @@ public final class PrimaryFailover implements Procedure {
         if (!report.ranToCompletion() && report.guardRejection().isEmpty() && evidence.isPresent()) {
             state.progress.addParticipants(report);
 
-            throw primaryBackAfterFreeze(evidence.get());
+            throw FailoverAborted.primaryIsBack(evidence.get());
         }
         Optional<Measurement> measurementAfterStall = watch.alternativeMeasurement();
         if (!report.ranToCompletion() && measurementAfterStall.isPresent()) {
@@ -377,7 +291,7 @@ public final class PrimaryFailover implements Procedure {
                     state.failure.failed() + " is not fenced and may accept writes: vetoed by " + veto.get()
                             + "; restarting the replicas' I/O threads; no replica is promoted");
         }
-        abortIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+        FailoverAborted.throwIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
         return true;
     }
 
@@ -407,18 +321,10 @@ public final class PrimaryFailover implements Procedure {
         candidate.lossDescription = unavailableTransactions
                 .describe(state.failure, state.measurement, position)
                 .or(() -> state.required.describeMissing(position, state.measurement));
-        if (candidate.lossDescription.isPresent()
-                && state.failure.designatedSuccessor().isEmpty()
-                && planner.needsOperatorForKnownLoss(state.failure)) {
-            throw new FailoverAborted(
-                    Undo.RESTORE_WRITES,
-                    candidate.lossDescription.get() + "; they may be acknowledged commits, so no replica is promoted");
-        }
-        if (candidate.lossDescription.isPresent()
-                && context.policy().constraints().refusesKnownLoss()) {
-            throw new FailoverAborted(
-                    Undo.RESTORE_WRITES,
-                    candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
+        Optional<Refusal> refusal =
+                candidate.lossDescription.flatMap(loss -> planner.refusalForKnownLoss(state.failure, key, loss));
+        if (refusal.isPresent()) {
+            throw new FailoverAborted(Undo.RESTORE_WRITES, refusal.get());
         }
         awaitIntent();
         FailoverAborted.throwIfInterrupted(state.acknowledgers.commit(candidate.plan.semiSyncRoles()));
@@ -429,7 +335,7 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         if (returnCheck.isExpired()) {
-            abortIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
+            FailoverAborted.throwIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
         }
         FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
         state.resetCandidates.add(key);
@@ -450,22 +356,22 @@ public final class PrimaryFailover implements Procedure {
         candidate.lossDescription.ifPresent(context::record);
         CompletionStage<List<String>> unmeasuredServerCheck =
                 new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
-        state.resetCandidates.remove(candidate.key());
+
         new IndirectReplicas(context, planner, state).addToIntent(candidate.key());
-        ProcedureResult repointResult = new Repointing(
-                        context, planner, state.progress, state.failure, candidate.plan, state.measurement)
-                .run(candidate);
-        undo.tagResetCandidates();
+        ProcedureResult repointResult = new Repointing(context, planner, state, candidate).run();
+        state.tagResetCandidates();
         LossReport losses = new LossReport(context, state.failure, candidate);
         losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
         losses.add(
                 Certainty.POSSIBLE,
-                livePrimary.unstoppedAcknowledgers(state.failure, state.measurement).stream()
+                livePrimary.unstoppedAcknowledgers().stream()
                         .map(
                                 replica -> "neither " + state.failure.failed() + " nor its semi-sync replica "
                                         + replica + " could be stopped, so " + candidate.key()
                                         + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs")
                         .toList());
+        losses.addCommitsOfUnstoppedReplicas(
+                state.measurement, state.progress.lostReplicas().keySet());
         if (state.hasPrimaryReturnedLate) {
             losses.addCommitsAfterReturn(state.measurement, candidate.executedGtids);
         }
@@ -484,18 +390,72 @@ public final class PrimaryFailover implements Procedure {
 
     // Early exits
 
-    private static void abortIfPrimaryIsBack(Optional<String> evidence) throws FailoverAborted {
-        if (evidence.isPresent()) {
-            throw primaryBackAfterFreeze(evidence.get());
+    /**
+     * Ends a failover that has opened no server. The intent is still the previous one, unless an interrupted attempt has
+     * published its candidate. If this node may no longer change servers, the next leader resumes the failover.
+     */
+    private ProcedureResult abort(FailoverAborted aborted) {
+        aborted.reasons().forEach(state::recordError);
+        if (aborted.interruption().isPresent()) {
+            return new ProcedureResult(state.progress.failureResult(), aborted.interruption());
         }
+        InstanceKey primary = intentWriter.current().primary();
+        boolean isReplaced = !primary.equals(state.failure.failed());
+        if (isReplaced) {
+            state.publish(primary, Optional.empty());
+            state.progress.lostReplicas().remove(primary);
+        }
+        Optional<String> interruption =
+                converge(isReplaced).or(() -> livePrimary.restoreWrites(aborted.undo(), phaseTimer.current()));
+        if (interruption.isEmpty()) {
+            state.tagResetCandidates();
+        }
+        return new ProcedureResult(
+                isReplaced
+                        ? state.progress.failureResult(
+                                primary, HookContexts.aliasOf(request.topology().member(primary)))
+                        : state.progress.failureResult(),
+                interruption);
     }
 
-    /** Aborts the failover, because continuing would lose what the primary has committed since its return. */
-    private static FailoverAborted primaryBackAfterFreeze(String evidence) {
-        return new FailoverAborted(
-                Undo.REPLICAS_ONLY,
-                "the primary came back while the replicas' I/O threads were stopped: " + evidence
-                        + "; restarting the I/O threads; no replica is promoted");
+    /** Returns why the steps were interrupted, if they were. */
+    private Optional<String> converge(boolean isReplaced) {
+        boolean hasDiscardedRelayLogs =
+                !isReplaced && state.required.addDiscardedRelayLogs(state.failure, state.measurement);
+        intentWriter.proposeAdditions();
+        Predicate<InstanceKey> isLostSuccessor =
+                key -> isReplaced && key.equals(intentWriter.current().primary());
+        RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), isLostSuccessor)
+                .run(intentWriter.unsettled().stream()
+                        .filter(isLostSuccessor.negate())
+                        .toList());
+        result.errors().forEach(state::recordError);
+        state.resetCandidates.retainAll(result.waiting().keySet());
+        if (result.isComplete()
+                && !isReplaced
+                && !hasDiscardedRelayLogs
+                && !request.primaryMayBeRunning()
+                && (!state.hasAbandonedPromotion
+                        || intentWriter.current().required().isPresent())) {
+            // Report no changed servers, so that this recovery blocks the next recovery only briefly.
+            state.progress.clearParticipants();
+        }
+        return result.interruption();
+    }
+
+    /** Once a candidate may have been reset, a first attempt counts as interrupted, so that it is resumed from the servers' state. */
+    private FailoverAborted afterInternalError(RuntimeException error) {
+        String reason = "internal error: " + error;
+        if (context.mustStop()) {
+            return FailoverAborted.interrupted(reason);
+        }
+        LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
+        if (!phaseTimer.current().mayHaveResetCandidate()) {
+            return new FailoverAborted(Undo.RESTORE_WRITES, reason);
+        }
+        return request.inheritedIntent().isEmpty()
+                ? FailoverAborted.interrupted(reason)
+                : new FailoverAborted(Undo.REPLICAS_ONLY, reason);
     }
 
     /**

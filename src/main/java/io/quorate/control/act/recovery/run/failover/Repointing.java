@@ -28,12 +28,15 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ServerIntent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,25 +45,34 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The last phase of a {@link PrimaryFailover}: fences the old primary, publishes the new primary, repoints the replicas
  * and checks that commits work. The promotion is never undone here; problems are reported in the result.
  *
- * <p>A replica that cannot be repointed yet is retried in the background after the recovery. A replica that can never
- * be repointed is detached.
+ * <p>The replicas that the freeze has measured run the planned steps, which need no further reading. Every other server of the
+ * intent converges. A replica that cannot be repointed yet is retried in the background, and one that never can is detached.
  */
 final class Repointing {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final Tasks tasks;
     private final DeadPrimaryPlanner planner;
+    private final FailoverState state;
+    private final ChosenCandidate candidate;
     private final Progress progress;
     private final PrimaryFailure failure;
     private final RecoveryPlan plan;
     private final Measurement measurement;
     private final InstanceKey successor;
+
+    /** Leaves out the replicas whose I/O thread could not be stopped, because they may be ahead of the successor by now. */
+    private final Plan plannedMoves;
+
     private final PromotionChanges changes;
     private final ReplicaMoves moves;
 
@@ -69,26 +81,24 @@ final class Repointing {
 
     private final List<InstanceKey> replicasToDetach = new ArrayList<>();
 
-    Repointing(
-            RecoveryContext context,
-            DeadPrimaryPlanner planner,
-            Progress progress,
-            PrimaryFailure failure,
-            RecoveryPlan plan,
-            Measurement measurement) {
+    Repointing(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state, ChosenCandidate candidate) {
         this.context = context;
         this.tasks = context.tasks();
         this.planner = planner;
-        this.progress = progress;
-        this.failure = failure;
-        this.plan = plan;
-        this.measurement = measurement;
+        this.state = state;
+        this.candidate = candidate;
+        this.progress = state.progress;
+        this.failure = state.failure;
+        this.plan = candidate.plan;
+        this.measurement = state.measurement;
         this.successor = plan.successor();
+        this.plannedMoves = plan.repointing()
+                .restrictTo(key -> !state.measurement.connectingReplicas().contains(key));
         this.changes = new PromotionChanges(context.request(), context.policy());
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
     }
 
-    ProcedureResult run(ChosenCandidate candidate) {
+    ProcedureResult run() {
         // A successor that has lost transactions must not lower the required GTIDs.
         Optional<GtidSet> held = candidate.executedGtids.filter(gtids -> candidate.restartLoss.isEmpty());
         context.record(successor + " is promoted");
@@ -97,26 +107,26 @@ final class Repointing {
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
-        context.propose(changes.forFailover(successor, held, context.services()));
-        context.intent().promote(successor);
+        state.publish(successor, held);
         CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
                 ? context.readBinlogEndOnOpenConnection(successor)
                 : context.readBinlogEnd(successor);
 
-        deferReplicasThatMayStillReceive();
-        ReplicaMoves.MoveOutcome moveOutcome = moves.run(
-                plan.repointing().restrictTo(replica -> !pendingRetries.containsKey(replica)), measurement.positions());
+        ReplicaMoves.MoveOutcome moveOutcome = moves.run(plannedMoves, measurement.positions());
         progress.addParticipants(moveOutcome.report());
         BinlogCoordinates binlogEnd = tasks.await(binlogEndRead);
-        PlanReport convergence = convergeUnplannedServers();
-        Optional<String> interruption = moveOutcome.report().guardRejection().or(convergence::guardRejection);
+        rememberPromotionPoint(key -> moveOutcome.report().servers().stream()
+                .anyMatch(steps -> steps.key().equals(key) && steps.failure().isEmpty()));
+        RecoveryConvergence.Result convergence = convergeUnplannedServers();
+        Optional<String> interruption = moveOutcome.report().guardRejection().or(convergence::interruption);
         if (interruption.isPresent()) {
             progress.addError("not all replicas were repointed: " + interruption.get());
             return new ProcedureResult(result(binlogEnd), interruption);
         }
 
         CompletionStage<List<String>> commitProblems = startCommitCheck(
-                moveOutcome.report().then(convergence), moveOutcome.deferred().keySet());
+                moveOutcome.report().then(convergence.report()),
+                moveOutcome.deferred().keySet());
         classifyUnmovedReplicas(moveOutcome);
 
         if (candidate.keepsChannel) {
@@ -129,7 +139,6 @@ final class Repointing {
         }
         settle();
         recordOutcome();
-        rememberPromotionPoint();
         context.propose(changes.downtimes(progress.lostReplicas().keySet(), tasks.instant()));
         CompletionStage<Void> retriesStored = moves.retryLater(pendingRetries);
         interruption = detachLostReplicas();
@@ -142,22 +151,44 @@ final class Repointing {
         return new ProcedureResult(result(binlogEnd).withFailure(tasks.await(commitProblems)), interruption);
     }
 
-    /** Covers what earlier attempts have left, such as a replica that was repointed and not started. */
-    private PlanReport convergeUnplannedServers() {
+    /** In a resumed promotion, these are all servers. */
+    private RecoveryConvergence.Result convergeUnplannedServers() {
         List<InstanceKey> servers = context.intent().unsettled().stream()
                 .filter(key -> !key.equals(successor)
-                        && !plan.repointing().servers().contains(key)
+                        && !plannedMoves.servers().contains(key)
                         && !progress.lostReplicas().containsKey(key))
                 .toList();
-        if (servers.isEmpty() || context.intent().awaitCommit().isPresent()) {
-            return new PlanReport(List.of(), Map.of());
+        Optional<String> commitFailure =
+                servers.isEmpty() ? Optional.empty() : context.intent().awaitCommit();
+        if (servers.isEmpty() || commitFailure.isPresent()) {
+            return new RecoveryConvergence.Result(
+                    RecoveryConvergence.Result.NONE.report(), Map.of(), Map.of(), commitFailure);
         }
         RecoveryConvergence.Result result =
                 new RecoveryConvergence(context, context.guard(), failure.failed()::equals).run(servers);
         progress.addParticipants(result.report());
         pendingRetries.putAll(result.waiting());
+        result.waiting().forEach((key, reason) -> {
+            if (context.intent().current().server(key).orElseThrow().role() == ServerIntent.Role.CANDIDATE) {
+                progress.addLostReplica(key, reason);
+            }
+        });
         result.givenUp().forEach(progress::addLostReplica);
-        return result.report();
+        result.givenUp().keySet().stream().filter(this::mayDetach).forEach(replicasToDetach::add);
+        return result;
+    }
+
+    /** Detaching a replica discards its relay logs, and is pointless once it has another source. */
+    private boolean mayDetach(InstanceKey replica) {
+        Instance server = context.probe(replica, PROBE_TIMEOUT).orElse(null);
+        return server != null
+                && server.channel()
+                        .filter(channel -> channel.source().equals(failure.failed()) && channel.isSqlThreadUpToDate())
+                        .isPresent()
+                && candidate
+                        .executedGtids
+                        .flatMap(held -> server.gtid().executed().map(held::contains))
+                        .orElse(true);
     }
 
     /** Other moves may have to search the successor's binary log. */
@@ -166,13 +197,6 @@ final class Repointing {
                 .flatMap(replica -> replica.steps().stream())
                 .noneMatch(step -> step instanceof Step.ChangeSource change
                         && change.position().isPresent());
-    }
-
-    /** Such a replica may be ahead of the successor by now. The retry stops it first, and then compares the two. */
-    private void deferReplicasThatMayStillReceive() {
-        measurement.connectingReplicas().stream()
-                .filter(replica -> context.request().primaryMayBeRunning())
-                .forEach(replica -> pendingRetries.put(replica, "its I/O thread could not be stopped"));
     }
 
     /** Never waits for a proxy. The leader's periodic check corrects a proxy that misses the switch. */
@@ -261,9 +285,12 @@ final class Repointing {
                 (key, reason) -> progress.addError(key + " does not follow " + successor + " yet: " + reason));
 
         plan.lostReplicas().forEach((key, reason) -> {
-            boolean isHung =
-                    failure.topology().member(key).filter(ReplicaMoves::isHung).isPresent();
-            if (isHung || measurement.failures().containsKey(key)) {
+            boolean willReturn = failure.topology()
+                    .member(key)
+                    .filter(replica -> ReplicaMoves.isHung(replica)
+                            || (PendingRestart.isSetOn(replica) && !replica.isLastCheckValid()))
+                    .isPresent();
+            if (willReturn || measurement.failures().containsKey(key)) {
                 pendingRetries.put(key, reason);
             } else if (!plan.replicasAhead().contains(key)) {
                 // Do not detach a replica with transactions that the successor lacks. Detaching deletes the relay logs,
@@ -276,7 +303,12 @@ final class Repointing {
             progress.addError(failedSteps.describeState());
             boolean isOnlyNotStarted =
                     failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
-            if (ReplicaMoves.isStuck(failedSteps) || isOnlyNotStarted) {
+            boolean mayBeStartedByHand = context.intent()
+                    .current()
+                    .server(failedSteps.key())
+                    .filter(ServerIntent::isStoppedReplica)
+                    .isPresent();
+            if (ReplicaMoves.isStuck(failedSteps) || isOnlyNotStarted || mayBeStartedByHand) {
                 pendingRetries.put(failedSteps.key(), failedSteps.describeState());
             } else if (!Progress.isRepointedAndStarted(failedSteps)) {
                 progress.addLostReplica(failedSteps.key(), failedSteps.describeState());
@@ -298,7 +330,7 @@ final class Repointing {
     private void settle() {
         context.intent()
                 .settle(Stream.concat(
-                                plan.repointing().servers().stream(),
+                                plannedMoves.servers().stream(),
                                 plan.lostReplicas().keySet().stream().filter(measurement.positions()::containsKey))
                         .filter(key -> !pendingRetries.containsKey(key))
                         .toList());
@@ -343,13 +375,13 @@ final class Repointing {
 
     /**
      * Stores the coordinates at which a replica without GTIDs can start when it is repointed later. The matching
-     * position in the old primary's binary log comes from a replica in {@link #pendingRetries}. That replica must be
+     * position in the old primary's binary log comes from such a replica. That replica must be
      * planned to start at the end of the successor's binary log, which means that it has read exactly as far as the
      * successor.
      */
-    private void rememberPromotionPoint() {
+    private void rememberPromotionPoint(Predicate<InstanceKey> isMoved) {
         Optional<Position> binlogEnd = Optional.of(new Position.EndOfLog(successor));
-        stepsPerServer(plan.repointing().restrictTo(pendingRetries::containsKey))
+        stepsPerServer(plan.repointing().restrictTo(key -> !isMoved.test(key)))
                 .flatMap(replica -> replica.steps().stream())
                 .flatMap(step -> step instanceof Step.ChangeSource change
                                 && change.position().equals(binlogEnd)

@@ -4,11 +4,12 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.IntentWriter;
-import io.quorate.model.Instance;
-import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps the {@link RequiredGtids} during a failover. A replica that fails or restarts no longer shows what it had, so only
@@ -18,17 +19,13 @@ final class RequiredTransactions {
 
     private final IntentWriter intent;
 
-    /** What earlier recoveries require, unless the primary's last probe shows it: the planner judges that probe itself. */
     private final Optional<GtidSet> inherited;
 
     private Optional<GtidSet> required;
 
     RequiredTransactions(IntentWriter intent, PrimaryFailure failure) {
         this.intent = intent;
-        Optional<Instance> primary = failure.topology().member(failure.failed()).flatMap(Member::instance);
-        this.inherited = intent.earlier()
-                .required()
-                .flatMap(stored -> primary.map(stored::missingOn).orElseGet(() -> Optional.of(stored.set())));
+        this.inherited = failure.required();
         this.required = inherited;
     }
 
@@ -38,12 +35,32 @@ final class RequiredTransactions {
         intent.require(required.get());
     }
 
+    /**
+     * Adds the transactions that MariaDB has dropped from relay logs during the freeze, because the next failover would find no
+     * trace of them. Returns whether there are any.
+     */
+    boolean addDiscardedRelayLogs(PrimaryFailure failure, Measurement measurement) {
+        List<GtidSet> discarded = measurement.positions().values().stream()
+                .flatMap(after -> Stream.ofNullable(failure.reprobedPositions().get(after.key()))
+                        .flatMap(before -> before.channels().stream())
+                        .filter(ReplicationChannel::wouldPurgeRelayLogs)
+                        .flatMap(before -> before
+                                .retrievedGtids()
+                                .filter(received -> Stream.concat(
+                                                after.executed().stream(),
+                                                after.channel(before).retrievedGtids().stream())
+                                        .noneMatch(held -> held.contains(received)))
+                                .stream()))
+                .toList();
+        discarded.forEach(this::add);
+        return !discarded.isEmpty();
+    }
+
     /** Describes what an earlier recovery or a failed replica had, and the candidate lacks; empty if it has everything. */
     Optional<String> describeMissing(ReplicaPosition candidate, Measurement measurement) {
         return (measurement.failures().isEmpty() ? inherited : required)
                 .flatMap(gtids -> candidate.executed().map(gtids::subtract))
                 .filter(missing -> !missing.isEmpty())
-                .map(missing -> candidate.key() + " cannot get transactions that were in the cluster earlier: "
-                        + missing.toLine());
+                .map(missing -> RequiredGtids.describeMissing(candidate.key(), missing));
     }
 }

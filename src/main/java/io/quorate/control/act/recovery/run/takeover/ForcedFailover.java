@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run.takeover;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanPreview;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
@@ -12,6 +13,7 @@ import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.plan.failover.FencingSteps;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
@@ -105,9 +107,11 @@ final class ForcedFailover {
     }
 
     /** The preview, or a refusal if no replica can be promoted. */
-    RecoveryOutcome dryRun(RecoveryHistory history) {
+    RecoveryOutcome dryRun(ReplicatedState state) {
+        RecoveryHistory history = state.recoveries();
         PrimaryFailure failure = new PrimaryFailure(topology, primary(), command.designated())
                 .withReprobedPositionsFromTopology()
+                .withRequired(state.clusterIntents().requiredOf(primary()))
                 .withRecentTakeovers(
                         history.recoveries(), history.serverStatuses().byKey());
         return new DeadPrimaryPlanner(policy)
@@ -124,7 +128,9 @@ final class ForcedFailover {
 
     private Preview preview(RecoveryPlan plan, PrimaryFailure failure) {
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(policy);
-        Plan preparation = command.command().equals(RECOVER_COMMAND) ? Plan.EMPTY : planner.setReadOnly(failure);
+        Plan preparation = command.command().equals(RECOVER_COMMAND)
+                ? Plan.EMPTY
+                : new FencingSteps(policy, failure).setReadOnly();
         RecoveryPreview recoveryPreview = RecoveryPreview.of(failure, plan, planner, preparation);
         List<String> verdicts =
                 plan.verdicts().stream().map(CandidateVerdict::describe).toList();

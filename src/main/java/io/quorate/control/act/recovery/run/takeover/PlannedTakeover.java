@@ -21,9 +21,8 @@ import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure;
-import io.quorate.control.act.recovery.run.Progress;
-import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryProxies;
 import io.quorate.control.act.recovery.run.TimedQuery;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Swaps the roles of a healthy primary and one of its replicas, the target. {@link #takeOver} lists the steps.
  *
- * <p>Making the target writable is the point of no return. Any failure before it goes through {@link TakeoverUndo}. A
+ * <p>Making the target writable is the point of no return. Any failure before it goes through {@link #rollBack}. A
  * failure after it fails the takeover, but the target stays the primary. Each instance of this class runs one takeover.
  *
  * <p>A failover pre-empts the takeover up to the write outage, and cuts the undo short. After that, finishing is the
@@ -62,6 +61,8 @@ final class PlannedTakeover implements Procedure {
      */
     private static final Duration LATE_TRANSACTIONS_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration PREEMPTED_PROBE_TIMEOUT = Duration.ofMillis(500);
+
     private final RecoveryContext context;
     private final Tasks tasks;
     private final TakeoverPlan plan;
@@ -69,6 +70,7 @@ final class PlannedTakeover implements Procedure {
     private final TakeoverPreflight preflight;
     private final TakeoverStepRunner runner;
     private final TargetChecks targetChecks;
+    private final TakeoverConvergence convergence;
 
     private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
@@ -87,6 +89,11 @@ final class PlannedTakeover implements Procedure {
         this.preflight = preflight;
         this.runner = new TakeoverStepRunner(context);
         this.targetChecks = new TargetChecks(context, plan);
+        this.convergence = new TakeoverConvergence(
+                context,
+                runner,
+                plan.target(),
+                () -> preflight.probe(context.request().topology()));
     }
 
     @Override
@@ -156,8 +163,7 @@ final class PlannedTakeover implements Procedure {
             context.record(plan.target() + " is writable; writes were unavailable for "
                     + outage.elapsed().toMillis() + " ms");
         } catch (TakeoverAborted aborted) {
-            return new TakeoverUndo(context, plan, preflight, runner, this::releaseProxies)
-                    .run(aborted, writeOutage, hasDisabledEvents);
+            return rollBack(aborted);
         }
         try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
             return finish(cutover);
@@ -407,56 +413,14 @@ final class PlannedTakeover implements Procedure {
     // After the point of no return: the target is the primary.
 
     private ProcedureResult finish(Cutover cutover) {
-        Progress progress = runner.progress();
-        CompletionStage<List<String>> proxyFailures = proxies.switchTo(plan.target(), context);
-        context.propose(new PromotionChanges(context.request(), context.policy())
-                .forTakeover(plan.target(), targetChecks.verifiedGtids(), context.services()));
-        context.intent().promote(plan.target());
+        convergence.publish(proxies, targetChecks.verifiedGtids());
         context.intent().settle(plan.replicasMovedBeforeSwitch());
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
-        detachTarget();
-        for (PlanReport report : tasks.inParallel(
-                List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()), context::run)) {
-            runner.add(report);
-            context.intent()
-                    .settle(report.servers().stream()
-                            .filter(Progress::isRepointedAndStarted)
-                            .map(ServerStepsReport::key)
-                            .toList());
-            runner.retryFailedMoves(report, plan.pausedReplicas());
-            if (plan.request().startsOldPrimary()) {
-                progress.addIfNotAttached(plan.primary(), report);
-            }
-        }
+        convergence.disconnectTarget(plan.detachTarget());
+        convergence.attachOthers(List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()));
         runner.runAndReport(plan.events().enablePlan());
-        runner.leaveOldPrimaryToRejoin();
-        tasks.await(proxyFailures).forEach(progress::addError);
-        return new ProcedureResult(
-                progress.takeoverResult(
-                        plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
-                runner.interruption());
-    }
-
-    /** Tries twice, because a target that keeps its source forms a ring with the old primary, and commits may wait for an old primary without an account. */
-    private void detachTarget() {
-        PlanReport report = context.run(plan.detachTarget());
-        if (hasFailedOn(plan.target(), report)) {
-            report = context.run(plan.detachTarget());
-        }
-        runner.add(report);
-        if (hasFailedOn(plan.target(), report)) {
-            context.propose(new PromotionChanges(context.request(), context.policy()).forAttachedTarget(plan.target()));
-        } else if (report.guardRejection().isEmpty()) {
-            context.intent().settle(List.of(plan.target()));
-        }
-        if (hasFailedOn(plan.primary(), report)) {
-            runner.runAndReport(plan.copyReplicationAccount());
-        }
-    }
-
-    private static boolean hasFailedOn(InstanceKey server, PlanReport report) {
-        return report.failures().stream().anyMatch(steps -> steps.key().equals(server));
+        return convergence.result(plan.recoveryMethodName(), tasks.await(coordinates));
     }
 
     /**
@@ -481,7 +445,38 @@ final class PlannedTakeover implements Procedure {
         }
     }
 
-    // Reasons to abort.
+    // Aborts before the point of no return.
+
+    private ProcedureResult rollBack(TakeoverAborted aborted) {
+        String reason = aborted.reason();
+        if (aborted.kind() == TakeoverAborted.Kind.INTERRUPTED) {
+            return runner.interrupted(reason);
+        }
+        if (aborted.kind() == TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE) {
+            return new ProcedureResult(failed(reason + ". " + new PausedWrites(context).defer()), Optional.empty());
+        }
+        if (writeOutage != null) {
+            reason = new OutageRollback(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
+            if (!ResumedTakeover.mayContinue(context)) {
+                return runner.interrupted(reason);
+            }
+            reason = "the takeover was rolled back: " + reason;
+        }
+        releaseProxies();
+        if (hasDisabledEvents) {
+            runner.runAndReport(plan.events().restorePlan());
+        }
+        runner.recordError(reason);
+        context.intent().settle(List.of(plan.primary()));
+        // A failover must not wait for probes of a primary that hangs.
+        if (!context.intent().unsettled().isEmpty()
+                && (context.preemption().isEmpty()
+                        || context.probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
+                                .isPresent())) {
+            convergence.rollBack();
+        }
+        return new ProcedureResult(runner.progress().failureResult(), runner.interruption());
+    }
 
     private void abortIfPreempted() throws TakeoverAborted {
         Optional<String> reason = context.preemption();

@@ -3,44 +3,52 @@ package io.quorate.control.act.recovery.run.takeover;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.plan.EventHandover;
+import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
-import io.quorate.control.act.recovery.plan.takeover.InterruptedTakeover;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
+import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
+import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion.Verdict;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
-import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
 import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure;
-import io.quorate.control.act.recovery.run.Progress;
-import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Restarts;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
-import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Ends an interrupted takeover: completes it if the target is or has been writable, and otherwise rolls it back. If
  * the target stays unreachable and was not published as the primary, both servers are left unchanged, and the
- * takeover is resumed again when they answer.
+ * takeover is resumed again when they answer. The target is never made writable, because the node that began the
+ * takeover may still make the old primary writable again.
  */
 public final class ResumedTakeover implements Procedure {
 
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
     private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -150,8 +158,7 @@ public final class ResumedTakeover implements Procedure {
 
     /** No claim has protected the servers since the takeover ended, so anything may have happened to them. */
     private Optional<String> obstacleAfterEnd() {
-        Topology servers = preflight.probe(InterruptedTakeover.serversToProbe(
-                interruptedRecord, context.request().topology(), lastObservation));
+        Topology servers = preflight.probe(serversToProbe());
         PlanContext planContext =
                 new PlanContext(servers, policy.operations(), context.tasks().instant());
         return new PausedWrites(context)
@@ -175,30 +182,144 @@ public final class ResumedTakeover implements Procedure {
     }
 
     private ProcedureResult resume() {
-        Optional<RecoveryIntent> intent = interruptedRecord.intent();
-        if (intent.isEmpty()) {
+        RecoveryIntent intent = interruptedRecord.intent().orElse(null);
+        if (intent == null) {
             return new ProcedureResult(
                     failed("the takeover was interrupted before it changed anything"), Optional.empty());
         }
         // The next leader needs the intent if this node is interrupted too.
-        context.intent().proposePromotion(intent.get().stoppedReplicas(), target());
+        context.intent().proposePromotion(intent.stoppedReplicas(), target());
         Optional<String> storeError = context.intent().awaitCommit();
         if (storeError.isPresent()) {
-            return new ProcedureResult(failed("interrupted: " + storeError.get()), storeError);
+            return runner.interrupted(storeError.get());
         }
-        InterruptedTakeover takeover = probeUntilTargetAnswers();
-        keepStoppedIfUnknown(takeover, intent.get());
-        return switch (takeover.state()) {
-            case TARGET_WRITABLE -> rollForward(takeover);
-            case TARGET_READ_ONLY ->
-                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
-                        ? rollForward(takeover)
-                        : rollBack(takeover);
-            case TARGET_UNREACHABLE ->
-                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target())) && takeover.isByGtid()
-                        ? rollForward(takeover)
-                        : leaveUnchanged(takeover);
-        };
+        Topology servers = probeUntilTargetAnswers();
+        keepStoppedIfUnknown(servers, intent);
+        TakeoverConvergence convergence = new TakeoverConvergence(context, runner, target(), () -> servers);
+        Verdict verdict = verdict(servers);
+        if (verdict == Verdict.NOT_PROMOTED) {
+            return rollBack(servers, convergence);
+        }
+        if (verdict == Verdict.PROMOTED && (reachable(servers, target()).isPresent() || isByGtid(servers))) {
+            try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
+                return complete(servers, convergence);
+            }
+        }
+        convergence.startReplicas();
+        return new ProcedureResult(
+                failed("cannot determine whether " + target() + " is writable, so " + primary() + " is left unchanged. "
+                        + new PausedWrites(context).defer()),
+                runner.interruption());
+    }
+
+    private Verdict verdict(Topology servers) {
+        return new InterruptedPromotion(
+                        interruptedRecord,
+                        servers,
+                        reachable(servers, target()),
+                        () -> reachable(servers, primary()).stream().toList(),
+                        isRecordedAsPrimary(target()),
+                        servers.member(target())
+                                .filter(member -> Restarts.mayHaveStartedAfter(
+                                        member.observation(), interruptedRecord.startedAt()))
+                                .isPresent())
+                .verdict();
+    }
+
+    private ProcedureResult complete(Topology servers, TakeoverConvergence convergence) {
+        Optional<Instance> target = reachable(servers, target());
+        if (target.filter(server -> !server.isReadOnly()).isPresent()) {
+            context.record(target() + " is already writable; resuming the remaining steps");
+        } else {
+            runner.recordError(target() + " was promoted and stays the primary, but is "
+                    + (target.isPresent() ? "read-only now: run set-writeable on it" : "unreachable now"));
+        }
+        boolean isPublished = context.intent().current().primary().equals(target());
+        convergence.publish(
+                context.services().activity().proxiesOf(primary()),
+                reachable(servers, primary())
+                        .filter(server -> !isPublished
+                                && isByGtid(servers)
+                                && server.channels().isEmpty())
+                        .flatMap(server -> server.gtid().executed()));
+        runner.runAndReport(setReadOnly(/* readOnly= */ true, "Set " + primary() + " read-only"));
+        convergence.disconnectTarget(Plan.EMPTY);
+        convergence.attachOthers(List.of());
+        runner.runAndReport(enableEvents(servers, target()));
+        return convergence.result(
+                isByGtid(servers) ? "MasterRecoveryGTID" : "NotMasterRecovery", BinlogCoordinates.NONE);
+    }
+
+    private ProcedureResult rollBack(Topology servers, TakeoverConvergence convergence) {
+        context.record(target() + " is read-only: " + primary() + " stays the primary");
+        PausedWrites writes = new PausedWrites(context);
+        PausedWrites.Result restore = writes.restore(
+                TakeoverEvidence.wasPrimaryReadOnly(interruptedRecord.failure())
+                        ? Plan.EMPTY
+                        : setReadOnly(/* readOnly= */ false, "Make " + primary() + " writable again"),
+                writes.requirements(context.firstAttemptAt(), List.of(target())),
+                context.guard(),
+                OutageRollback.RETRY_TIMEOUT);
+        boolean isComplete = convergence.rollBack();
+        PlanReport report = runner.runAndReport(enableEvents(servers, primary()));
+        String state = restore.description()
+                + (isComplete && report.failures().isEmpty() ? "" : "; the rollback is incomplete");
+        return new ProcedureResult(
+                failed("the takeover was interrupted before " + target() + " became writable; " + state),
+                restore.interruption().or(runner::interruption));
+    }
+
+    private Plan setReadOnly(boolean readOnly, String purpose) {
+        Step step = new Step.SetReadOnly(primary(), readOnly, /* superReadOnly= */ readOnly, STEP_TIMEOUT);
+        return Plan.of(Stage.of(purpose, ServerSteps.of(primary(), ServerSteps.FailurePolicy.REPORT_ONLY, step)));
+    }
+
+    /** Enables, on the given server, the scheduled events that the takeover has disabled on the old primary. */
+    private Plan enableEvents(Topology servers, InstanceKey server) {
+        return reachable(servers, primary())
+                .filter(oldPrimary -> policy.recovery().promotion().movesScheduledEvents())
+                .map(oldPrimary -> EventHandover.setEnabledPlan(
+                        server, oldPrimary.events().namesWithStatus(ScheduledEvents.Status.HANDED_OVER), true))
+                .orElse(Plan.EMPTY);
+    }
+
+    /** Whether the old primary answers, and can be placed below the target without reading the target's position. */
+    private boolean isByGtid(Topology servers) {
+        return reachable(servers, primary())
+                .filter(server -> server.gtid().supportsOracleGtid()
+                        || (server.version().isMariaDb()
+                                && servers.members().stream()
+                                        .flatMap(member -> member.channel().stream())
+                                        .allMatch(ReplicationChannel::usesGtid)))
+                .isPresent();
+    }
+
+    private Topology probeUntilTargetAnswers() {
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
+        Topology servers = serversToProbe();
+        while (true) {
+            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target());
+            if (reachable(probed, target()).isPresent() || deadline.isExpired()) {
+                return probed;
+            }
+            context.tasks().sleep(PROBE_INTERVAL);
+        }
+    }
+
+    /** A target that has dropped its source forms a cluster of its own, with the replicas that were moved below it. */
+    private Topology serversToProbe() {
+        Set<InstanceKey> keys = new TreeSet<>(interruptedRecord.failure().replicas());
+        keys.addAll(List.of(primary(), target()));
+        keys.addAll(interruptedRecord.intent().orElseThrow().stoppedReplicas());
+        return context.withServers(context.request().topology(), keys, lastObservation);
+    }
+
+    private static Optional<Instance> reachable(Topology servers, InstanceKey key) {
+        return servers.member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
+    }
+
+    private InstanceKey primary() {
+        return interruptedRecord.failure().key();
     }
 
     /**
@@ -217,122 +338,11 @@ public final class ResumedTakeover implements Procedure {
                                 .isPresent());
     }
 
-    private InterruptedTakeover probeUntilTargetAnswers() {
-        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
-        Topology servers = InterruptedTakeover.serversToProbe(
-                interruptedRecord, context.request().topology(), lastObservation);
-
-        while (true) {
-            Topology probed = new AcknowledgerStore(context).withCommittedRecord(preflight.probe(servers), target());
-            InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, probed, policy);
-            if (takeover.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isExpired()) {
-                return takeover;
-            }
-            context.tasks().sleep(PROBE_INTERVAL);
-        }
-    }
-
-    private ProcedureResult rollForward(InterruptedTakeover takeover) {
-        try (LateReturnWatch watch = LateReturnWatch.afterDemotion(context)) {
-            return finish(takeover);
-        }
-    }
-
-    private ProcedureResult finish(InterruptedTakeover takeover) {
-        InstanceKey target = takeover.target();
-        Progress progress = runner.progress();
-        if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
-            context.record(target + " is already writable; resuming the remaining steps");
-        } else {
-            String message = target + " was promoted and stays the primary, but is "
-                    + (takeover.state() == InterruptedTakeover.State.TARGET_READ_ONLY
-                            ? "read-only now: run set-writeable on it"
-                            : "unreachable now");
-            runner.recordError(message);
-        }
-        CompletionStage<List<String>> proxyFailures =
-                context.services().activity().proxiesOf(takeover.primary()).switchTo(target, context);
-        PromotionChanges changes = new PromotionChanges(context.request(), context.policy());
-        InstanceKey primary = takeover.primary();
-        boolean isPublished = context.intent().current().primary().equals(target);
-        context.propose(changes.forTakeover(
-                target,
-                takeover.reachableInstance(primary)
-                        .filter(server -> !isPublished
-                                && takeover.isByGtid()
-                                && server.channels().isEmpty())
-                        .flatMap(server -> server.gtid().executed()),
-                context.services()));
-        context.intent().promote(target);
-        runner.runAndReport(takeover.setPrimaryReadOnly());
-        if (!runner.converge(target::equals, takeover.topology()).isComplete()) {
-            context.propose(changes.forAttachedTarget(target));
-        }
-        runner.converge(primary::equals, takeover.topology()).waiting().forEach(progress::addLostReplica);
-        runner.retryMoves(runner.converge(key -> !key.equals(target) && !key.equals(primary), takeover.topology())
-                .waiting());
-        runner.runAndReport(takeover.enableEvents(target));
-        runner.leaveOldPrimaryToRejoin();
-        context.tasks().await(proxyFailures).forEach(progress::addError);
-        String alias = HookContexts.aliasOf(context.request().topology().member(target));
-        return new ProcedureResult(
-                progress.takeoverResult(
-                        target,
-                        alias,
-                        takeover.isByGtid() ? "MasterRecoveryGTID" : "NotMasterRecovery",
-                        BinlogCoordinates.NONE),
-                runner.interruption());
-    }
-
-    private ProcedureResult rollBack(InterruptedTakeover takeover) {
-        context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
-        PausedWrites writes = new PausedWrites(context);
-        PausedWrites.Result restore = writes.restore(
-                takeover.restoreWrites(),
-                writes.requirements(context.firstAttemptAt(), List.of(takeover.target())),
-                context.guard(),
-                OutageRollback.RETRY_TIMEOUT);
-        boolean isComplete = runner.rollBack(takeover.target(), takeover.topology());
-        PlanReport report = runner.runAndReport(takeover.enableEvents(takeover.primary()));
-        String state = restore.description()
-                + (isComplete && report.failures().isEmpty() ? "" : "; the rollback is incomplete");
-        return new ProcedureResult(
-                failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
-                restore.interruption().or(runner::interruption));
-    }
-
-    private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {
-        // Without a decision, each replica only runs again, with whichever source it has.
-        ClusterIntent unmoved = context.intent().current();
-        List<InstanceKey> replicas = unmoved.serversWhere(entry -> entry.role() == ServerIntent.Role.REPLICA);
-        for (InstanceKey key : replicas) {
-            ServerIntent entry = unmoved.server(key).orElseThrow();
-            unmoved = unmoved.with(
-                    key,
-                    entry.withWantedSource(takeover.reachableInstance(key)
-                            .flatMap(Instance::upstream)
-                            .filter(entry.knownSources()::contains)
-                            .or(entry::wantedSource)));
-        }
-        runner.add(new RecoveryConvergence(
-                        context,
-                        context.guard(),
-                        key -> takeover.reachableInstance(key).isEmpty())
-                .runTowards(unmoved, replicas)
-                .report());
-        return new ProcedureResult(
-                failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
-                        + " is left unchanged. " + new PausedWrites(context).defer()),
-                runner.interruption());
-    }
-
     /** The first releases also listed the replicas that an operator had stopped. */
-    private void keepStoppedIfUnknown(InterruptedTakeover takeover, RecoveryIntent recorded) {
+    private void keepStoppedIfUnknown(Topology servers, RecoveryIntent recorded) {
         for (InstanceKey key : recorded.stoppedReplicas()) {
             if (TakeoverEvidence.isFromOlderRelease(interruptedRecord.failure())
-                    && takeover.reachableInstance(key)
-                            .filter(Instance::isReplicating)
-                            .isEmpty()) {
+                    && reachable(servers, key).filter(Instance::isReplicating).isEmpty()) {
                 context.intent().update(key, entry -> entry.withThreads(ServerIntent.Threads.NONE));
                 runner.progress()
                         .addError(

@@ -187,7 +187,7 @@ public final class TakeoverService {
         if (objection.isPresent()) {
             return Optional.of(notAttempted(objection.get()));
         }
-        RecoveryOutcome dryRun = failover.dryRun(services.log().state().recoveries());
+        RecoveryOutcome dryRun = failover.dryRun(services.log().state());
         return dryRun instanceof Previewed previewed
                 ? outcomeFromPreview(command, previewed.preview())
                 : Optional.of(dryRun);

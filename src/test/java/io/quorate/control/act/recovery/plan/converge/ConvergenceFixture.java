@@ -6,6 +6,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.util.List;
@@ -24,7 +25,8 @@ public record ConvergenceFixture(Topology topology) implements ConvergenceInput.
                 Optional.empty(),
                 this,
                 RecoveryPolicy.DEFAULT,
-                /* isInRecovery= */ false));
+                /* isInRecovery= */ false,
+                /* wasStarted= */ true));
     }
 
     @Override
@@ -53,5 +55,12 @@ public record ConvergenceFixture(Topology topology) implements ConvergenceInput.
     @Override
     public Optional<PromotionPoint> promotionPoint() {
         return Optional.empty();
+    }
+
+    @Override
+    public Optional<GtidSet> errantGtids(InstanceKey replica) {
+        return topology.member(replica)
+                .flatMap(Member::instance)
+                .flatMap(server -> server.gtid().errant());
     }
 }

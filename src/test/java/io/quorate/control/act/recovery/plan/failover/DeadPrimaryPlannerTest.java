@@ -255,7 +255,6 @@ class DeadPrimaryPlannerTest {
                 1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread
                    db2:3306: read replication position
-                   db3:3306: stop the I/O thread
                    db3:3306: read replication position
                 stops [db2:3306]
                 """);
@@ -284,7 +283,7 @@ class DeadPrimaryPlannerTest {
                 """);
         assertThat(plan.repointing().toString()).isEqualTo("""
                 1. Repoint the other replicas to db2:3306
-                   db3:3306: stop replication
+                   db3:3306: stop the SQL thread
                    db3:3306: replicate from db2:3306, by GTID
                 """);
     }

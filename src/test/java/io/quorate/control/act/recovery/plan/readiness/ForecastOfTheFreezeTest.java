@@ -84,7 +84,8 @@ class ForecastOfTheFreezeTest {
                         snapshot.gateState(),
                         snapshot.leader(),
                         snapshot.now(),
-                        snapshot.nodes())));
+                        snapshot.nodes(),
+                        snapshot.required())));
 
         assertThat(readiness.state()).as(readiness.sentence()).isEqualTo(state);
         assertThat(readiness.maxLoss().orElseThrow() == MaxLoss.NONE).isEqualTo(state == Readiness.State.READY);

@@ -114,7 +114,8 @@ final class GateAndRecoveryFixtures {
                         EMPTY_GATE_STATE,
                         Optional.of("node1"),
                         Topologies.NOW,
-                        NodesReport.NONE));
+                        NodesReport.NONE,
+                        Optional.empty()));
     }
 
     private static ReadinessEvaluator evaluatorWhoseOtherNodesReachThePrimary() {
@@ -151,7 +152,8 @@ final class GateAndRecoveryFixtures {
                         EMPTY_GATE_STATE,
                         deadPrimarySnapshot.leader(),
                         deadPrimarySnapshot.now(),
-                        nodes));
+                        nodes,
+                        Optional.empty()));
     }
 
     static ReadinessEvaluator evaluatorDuringRecovery() {

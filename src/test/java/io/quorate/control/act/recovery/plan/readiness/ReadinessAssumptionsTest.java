@@ -183,7 +183,8 @@ class ReadinessAssumptionsTest {
                         new RecoveryGate.GateState(false, List.of(), Map.of()),
                         Optional.of("node1"),
                         Topologies.NOW,
-                        NodesReport.NONE)));
+                        NodesReport.NONE,
+                        Optional.empty())));
 
         assertThat(readiness.state()).isEqualTo(state);
         assertThat(readiness.warnings().stream().anyMatch(warning -> warning.kind() == Warning.Kind.UNHEALTHY_REPLICA))

@@ -53,6 +53,7 @@ public final class ReadinessFixtures {
                         gateState,
                         leader,
                         Topologies.NOW,
-                        NodesReport.NONE));
+                        NodesReport.NONE,
+                        Optional.empty()));
     }
 }

@@ -141,7 +141,8 @@ class RecoveryScenarioTest {
                                 Map.of()),
                         Optional.of("node1"),
                         Topologies.NOW,
-                        NodesReport.NONE));
+                        NodesReport.NONE,
+                        Optional.empty()));
     }
 
     /**

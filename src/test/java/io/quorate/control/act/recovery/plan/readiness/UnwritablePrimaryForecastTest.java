@@ -48,7 +48,8 @@ class UnwritablePrimaryForecastTest {
                         new RecoveryGate.GateState(/* areRecoveriesDisabled= */ false, List.of(), Map.of()),
                         Optional.of("node1"),
                         Topologies.NOW,
-                        NodesReport.NONE));
+                        NodesReport.NONE,
+                        Optional.empty()));
         assertThat(readinessEvaluator.currentFailures()).hasSize(1);
         return readinessEvaluator.currentFailures().get(0);
     }

@@ -329,7 +329,8 @@ class TakeoverTest {
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(result.errors()).singleElement().asString().startsWith("db1:3306: replicate from db2:3306, by GTID");
+        assertThat(result.errors()).first().asString().startsWith("db1:3306: replicate from db2:3306, by GTID");
+        assertThat(result.lostReplicas()).containsExactly(key("db1"));
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 

@@ -1,0 +1,132 @@
+package io.quorate.control.act.recovery.plan.converge;
+
+import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Tells whether the candidate of an interrupted failover or takeover has become the primary. A failover disconnects its
+ * candidate and then makes it writable, and a takeover does so in the opposite order. Both point other servers at the
+ * candidate only afterwards.
+ *
+ * @param recovery must have chosen a candidate
+ * @param topology the old primary's cluster; may be out of date
+ * @param probe empty if the candidate does not answer
+ * @param others fresh probes of the recovery's other servers that answer; asked only where they matter
+ * @param isPublished whether the replicated state names the candidate as the primary
+ * @param hasRestarted whether the candidate may have restarted since the recovery began
+ */
+public record InterruptedPromotion(
+        RecoveryRecord recovery,
+        Topology topology,
+        Optional<Instance> probe,
+        Supplier<Collection<Instance>> others,
+        boolean isPublished,
+        boolean hasRestarted) {
+
+    public enum Verdict {
+        /** The candidate is the primary, or may have been. Choosing another server could lose its writes. */
+        PROMOTED,
+        /** The candidate still replicates, and has taken no writes. */
+        NOT_PROMOTED,
+        /** The candidate does not answer, and no other server shows how far it got. It may be writable. */
+        UNKNOWN
+    }
+
+    public Verdict verdict() {
+        if (recovery.isPlanned() ? hasTakenOver() : hasReplacedPrimary()) {
+            return Verdict.PROMOTED;
+        }
+        return probe.isPresent() ? Verdict.NOT_PROMOTED : Verdict.UNKNOWN;
+    }
+
+    private boolean hasReplacedPrimary() {
+        Instance server = probe.orElse(null);
+        if (server == null) {
+            List<InstanceKey> moved = recovery.intent().orElseThrow().stoppedReplicas();
+            return others.get().stream().anyMatch(other -> moved.contains(other.key()) && followsCandidate(other));
+        }
+        boolean keepsSource = recovery.kind() == RecoveryKind.CO_PRIMARY
+                && topology.sourceOf(oldPrimary()).map(Member::key).equals(Optional.of(candidate()));
+        if (keepsSource) {
+            return !server.isReadOnly();
+        }
+        return server.channel()
+                .filter(channel -> topology.member(channel.source()).isPresent())
+                .isEmpty();
+    }
+
+    private boolean hasTakenOver() {
+        if (probe.filter(server -> !server.isReadOnly()).isPresent()) {
+            return true;
+        }
+        Optional<Instance> oldPrimary = others.get().stream()
+                .filter(other -> other.key().equals(oldPrimary()))
+                .findFirst();
+        if (oldPrimary.filter(server -> !server.isReadOnly()).isPresent()) {
+            return false;
+        }
+        return isPublished
+                || probe.filter(server -> !server.isReplica()).isPresent()
+                || oldPrimary
+                        .filter(server -> followsCandidate(server) || isCandidateAheadOf(server))
+                        .isPresent();
+    }
+
+    /** Without a restart, a read-only candidate's extra transactions are errant or come from another channel. */
+    private boolean isCandidateAheadOf(Instance oldPrimary) {
+        GtidSet before = oldPrimary.gtid().executed().orElse(null);
+        GtidSet after = probe.flatMap(server -> server.gtid().executed()).orElse(null);
+        return hasRestarted && before != null && after != null && after.contains(before) && !before.contains(after);
+    }
+
+    /** Why a promoted candidate that has restarted must not take writes; empty if no other server shows a loss. */
+    public Optional<String> restartLoss() {
+        return probe.filter(server -> hasRestarted && server.isReadOnly()).stream()
+                .flatMap(server -> others.get().stream().flatMap(other -> describeLoss(server, other).stream()))
+                .findFirst();
+    }
+
+    private Optional<String> describeLoss(Instance server, Instance other) {
+        if (!other.key().equals(oldPrimary())) {
+            return WritabilityAdjustment.describeLoss(
+                    server, other, other.channels().size() > 1);
+        }
+        return other.gtid()
+                .executed()
+                .flatMap(committed ->
+                        server.gtid().executed().map(executed -> UnreplicatedTransactions.of(committed, executed)))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> server.key() + " has restarted, and lacks transactions of " + other.key() + ": "
+                        + missing.toLine());
+    }
+
+    /** Any replica of the candidate may hold its writes, also one that it had before the recovery. */
+    public boolean hasReplicas() {
+        return others.get().stream().anyMatch(this::followsCandidate);
+    }
+
+    private boolean followsCandidate(Instance server) {
+        return server.channels().stream().anyMatch(channel -> channel.source().equals(candidate()));
+    }
+
+    private InstanceKey oldPrimary() {
+        return recovery.failure().key();
+    }
+
+    private InstanceKey candidate() {
+        return recovery.intent()
+                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                .orElseThrow();
+    }
+}

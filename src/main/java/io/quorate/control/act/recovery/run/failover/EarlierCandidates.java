@@ -1,0 +1,305 @@
+package io.quorate.control.act.recovery.run.failover;
+
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
+import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
+import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.IntentWriter;
+import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryConvergence;
+import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The first phase of a {@link PrimaryFailover}: keeps, fences or returns the candidates of earlier attempts. */
+final class EarlierCandidates {
+
+    /** Generous, because a timeout here discards the candidate's catch-up. */
+    private static final Duration CANDIDATE_PROBE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Short, because the cluster has no writable server meanwhile. */
+    private static final Duration REPLICA_PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+
+    private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
+    private final FailoverState state;
+    private final IntentWriter intent;
+    private @Nullable Collection<Instance> otherServers;
+
+    EarlierCandidates(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state) {
+        this.context = context;
+        this.planner = planner;
+        this.state = state;
+        this.intent = context.intent();
+    }
+
+    /** The interrupted attempt's candidate, if no other server may be promoted any more. */
+    Optional<ChosenCandidate> findPromoted() throws FailoverAborted {
+        InstanceKey key = context.request()
+                .inheritedIntent()
+                .flatMap(RecoveryIntent::successor)
+                .orElse(null);
+        if (key == null) {
+            return Optional.empty();
+        }
+        state.resetCandidates.add(key);
+        Instance server = probe(key).orElse(null);
+        if (server == null) {
+            dropUnreachable(key);
+            return Optional.empty();
+        }
+        InterruptedPromotion promotion = promotion(key, Optional.of(server));
+        if (promotion.verdict() == InterruptedPromotion.Verdict.NOT_PROMOTED) {
+            return Optional.empty();
+        }
+        Optional<String> missing = intent.earlier()
+                .required()
+                .flatMap(required -> required.missingOn(server))
+                .map(gtids -> key + " lacks transactions that the interrupted recovery had found: " + gtids.toLine());
+        Optional<String> restartLoss =
+                promotion.restartLoss().or(() -> missing.filter(loss -> promotion.hasRestarted()));
+        if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key)) && !promotion.hasReplicas()) {
+            String loss = (restartLoss.isPresent() ? " lost" : " may have lost") + " transactions in a restart";
+            state.recordError(key + loss + " during its promotion");
+            fence(key, "it" + loss);
+            return Optional.empty();
+        }
+        ChosenCandidate candidate = keep(server);
+        candidate.restartLoss = restartLoss;
+        candidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
+        restartLoss.ifPresent(context::record);
+        return Optional.of(candidate);
+    }
+
+    private InterruptedPromotion promotion(InstanceKey key, Optional<Instance> probe) {
+        return new InterruptedPromotion(
+                context.request().predecessor().orElseThrow(),
+                state.failure.topology(),
+                probe,
+                () -> probeOthers(key),
+                intent.current().primary().equals(key),
+                probe.filter(context::isReadOnlyAfterRestart).isPresent());
+    }
+
+    /** Without required GTIDs, nothing shows the loss of a commit that only the candidate had acknowledged. */
+    private boolean mayHaveLostOnlyCopy(InterruptedPromotion promotion, InstanceKey candidate) {
+        return promotion.hasRestarted()
+                && intent.earlier().required().isEmpty()
+                && state.failure.designatedSuccessor().isEmpty()
+                && AcknowledgerQuorum.of(state.failure, context.policy())
+                        .filter(quorum -> quorum.members().contains(candidate))
+                        .isPresent();
+    }
+
+    /** Adds the replicas that the interrupted attempt did not know to the intent, and plans the candidate's opening. */
+    private ChosenCandidate keep(Instance server) throws FailoverAborted {
+        InstanceKey key = server.key();
+        context.record("replication is already reset on " + key + "; resuming the remaining steps");
+        Set<InstanceKey> moved =
+                new TreeSet<>(planner.planPositionReads(state.failure).servers());
+        moved.addAll(intent.current().servers().keySet());
+        moved.remove(key);
+        Map<InstanceKey, String> unreachable = new TreeMap<>();
+        moved.forEach(replica -> unreachable.put(replica, "it is unreachable"));
+        List<Instance> replicas = new ArrayList<>();
+        for (Instance other : probeOthers(key)) {
+            unreachable.remove(other.key());
+            if (moved.contains(other.key())) {
+                other.channel().ifPresent(channel -> intent.add(other, threadsOf(other, channel)));
+            }
+            if (other.isReplica() && willReplicateFrom(key, other)) {
+                replicas.add(other);
+            }
+        }
+        state.measurement = new Measurement(Map.of(), unreachable, Map.of(), Set.of());
+        boolean wasFenced = isFenced(key);
+        intent.proposeInherited();
+        Instance successor = wasFenced ? probeAfterFence(server) : server;
+        ChosenCandidate candidate = new ChosenCandidate(
+                planner.planOpening(state.failure, successor, replicas, unreachable, state.acknowledgers.read(key)));
+        candidate.isInherited = true;
+        candidate.executedGtids = successor.gtid().executed();
+        candidate.keepsChannel = !successor.isReplica() && !successor.channels().isEmpty();
+        return candidate;
+    }
+
+    private ServerIntent.Threads threadsOf(Instance replica, ReplicationChannel channel) {
+        return state.failure.stoppedByRecovery().contains(replica.key()) || !channel.isStoppedByOperator()
+                ? ServerIntent.Threads.BOTH
+                : ServerIntent.Threads.startedIn(channel);
+    }
+
+    private boolean willReplicateFrom(InstanceKey successor, Instance replica) {
+        return intent.current()
+                .server(replica.key())
+                .map(entry -> entry.threads().io())
+                .orElseGet(() -> replica.upstream().equals(Optional.of(successor))
+                        && replica.semiSync().replicaActive());
+    }
+
+    /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
+    private Instance probeAfterFence(Instance candidate) throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(intent.awaitCommit());
+        try (FenceAttempts.FenceLock lock =
+                context.services().activity().fences().acquireLock(candidate.key(), context.tasks())) {
+            return probe(candidate.key()).orElse(candidate);
+        }
+    }
+
+    /** Handles a promoted candidate that could not be made writable. Returns only if another replica may be promoted. */
+    void giveUp(ChosenCandidate promoted) throws FailoverAborted {
+        InstanceKey candidate = promoted.key();
+        otherServers = null;
+        state.measurement = new Measurement(
+                Map.of(),
+                state.lostCandidates.contains(candidate)
+                        ? Map.of(candidate, "it could not be made writable")
+                        : Map.of(),
+                Map.of(),
+                Set.of());
+        if (state.lostCandidates.contains(candidate) || state.fencedCandidates.contains(candidate)) {
+            dropUnreachable(candidate);
+            return;
+        }
+        state.progress.addParticipant(candidate);
+        state.hasAbandonedPromotion = true;
+        boolean hasTakenNoWrites = intent.earlier()
+                .required()
+                .flatMap(required ->
+                        promoted.executedGtids.map(executed -> UnreplicatedTransactions.of(executed, required.set())))
+                .filter(GtidSet::isEmpty)
+                .isPresent();
+        if (!hasTakenNoWrites
+                || promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.PROMOTED) {
+            throw new FailoverAborted(
+                    Undo.REPLICAS_ONLY,
+                    candidate
+                            + " could not be made writable, and may have transactions that the other replicas lack; no replica is promoted");
+        }
+    }
+
+    /** A candidate that has become the primary stays so, and only a failover of its own may replace it. */
+    private void dropUnreachable(InstanceKey candidate) throws FailoverAborted {
+        state.progress.addParticipant(candidate);
+        if (promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.UNKNOWN) {
+            if (!state.fencedCandidates.contains(candidate)) {
+                state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
+                fence(candidate, "it is unreachable");
+            }
+            state.hasAbandonedPromotion = true;
+            return;
+        }
+        // Recording the promotion again also ends the candidate's fence.
+        intent.proposeInherited();
+        FailoverAborted.throwIfInterrupted(intent.awaitCommit());
+        state.publish(candidate, Optional.empty());
+        throw new FailoverAborted(
+                Undo.REPLICAS_ONLY,
+                candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
+                        + " this recovery to allow another failover");
+    }
+
+    private void fence(InstanceKey candidate, String reason) {
+        state.hasAbandonedPromotion = true;
+        new CandidateSteps(context, state).fencePossiblyWritableCandidate(candidate, reason);
+    }
+
+    private boolean isFenced(InstanceKey candidate) {
+        return context.services().log().state().recoveries().serverStatuses().isFenced(candidate);
+    }
+
+    /** A candidate that is below its donor, or has no source, can neither be chosen nor vouch for the commits that it has acknowledged. */
+    void returnToOldPrimary() throws FailoverAborted {
+        ClusterIntent frozen = intent.current();
+        List<InstanceKey> servers = frozen
+                .serversWhere(entry -> entry.isRollback()
+                        && (entry.role() == ServerIntent.Role.CANDIDATE
+                                || entry.previous().isEmpty()))
+                .stream()
+                .filter(key -> !state.lostCandidates.contains(key))
+                .toList();
+        if (servers.isEmpty()) {
+            return;
+        }
+        for (InstanceKey key : servers) {
+            ServerIntent entry = frozen.server(key).orElseThrow();
+            frozen = frozen.with(
+                    key,
+                    entry.withThreads(new ServerIntent.Threads(
+                            /* io= */ false, entry.threads().sql())));
+        }
+        RecoveryConvergence.Result result = new RecoveryConvergence(
+                        context,
+                        context.guard(),
+                        key -> key.equals(state.failure.failed()) || state.lostCandidates.contains(key))
+                .runTowards(frozen, servers);
+        FailoverAborted.throwIfInterrupted(result.interruption());
+        state.failure = state.failure.withTopology(context.refreshWith(
+                state.failure.topology(),
+                servers.stream()
+                        .filter(key -> !result.waiting().containsKey(key)
+                                && !result.givenUp().containsKey(key))
+                        .toList(),
+                REPLICA_PROBE_TIMEOUT));
+    }
+
+    /** After a forced failover, the old primary may be the only server that shows what the candidate has lost. */
+    private Collection<Instance> probeOthers(InstanceKey candidate) {
+        if (otherServers == null) {
+            Set<InstanceKey> keys = new TreeSet<>(intent.current().servers().keySet());
+            keys.addAll(context.request().inheritedIntent().orElseThrow().stoppedReplicas());
+            state.failure.topology().members().stream()
+                    .filter(Member::isLastCheckValid)
+                    .forEach(member -> keys.add(member.key()));
+            keys.remove(candidate);
+            keys.remove(state.failure.failed());
+            if (context.request().primaryMayBeRunning()) {
+                keys.add(state.failure.failed());
+            }
+            otherServers =
+                    context.probeAll(List.copyOf(keys), REPLICA_PROBE_TIMEOUT).values();
+        }
+        return otherServers;
+    }
+
+    /**
+     * Probes a second time if the server answers a ping. A promoted server without replicas has commits that wait for
+     * semi-sync, and these can block the query for its binary log position. The second probe leaves that query out.
+     */
+    private Optional<Instance> probe(InstanceKey candidate) {
+        return context.probe(candidate, CANDIDATE_PROBE_TIMEOUT)
+                .or(() ->
+                        answersPing(candidate) ? context.probe(candidate, CANDIDATE_PROBE_TIMEOUT) : Optional.empty());
+    }
+
+    private boolean answersPing(InstanceKey candidate) {
+        try (ServerGateway server = context.gateways().withTimeout(candidate, PING_TIMEOUT)) {
+            server.ping(PING_TIMEOUT);
+            return true;
+        } catch (ServerException unreachable) {
+            return false;
+        }
+    }
+}

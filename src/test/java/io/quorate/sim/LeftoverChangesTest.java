@@ -1,0 +1,241 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.model.PendingRestart;
+import io.quorate.model.PromotionRule;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A change that Quorate itself has begun never leaves a server for a person to repair. */
+class LeftoverChangesTest {
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatAJobRestartsDuringAFailoverFollowsTheSuccessor(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), PendingRestart.TAG, "job 1"));
+            sim.faults().kill("db3");
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.sleep(Duration.ofSeconds(5));
+
+            sim.faults().endOutage("db3");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aPromotedServerGetsItsNetTimeoutBack(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.START_REPLICATION), script::crashLeader);
+
+            sim.faults().beginOutage("db1", Outage.POWER_OFF);
+
+            script.awaitCluster("db2");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db2").isNetTimeoutLowered()).isFalse();
+            assertThat(sim.tags("db2")).doesNotContainKey(ForcedReconnect.TAG);
+        });
+    }
+
+    @Test
+    void aMaintenanceDoesNotHoldUpTheReconnectThatConfirmsAFailure() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.commit(new MetadataChange.BeginMaintenance(
+                    sim.key("db2"), "dba", "patching", sim.clock().instant(), Optional.empty()));
+            sim.faults().beforeStatement(on("db2", Kind.SET_NET_TIMEOUT), script::crashLeader);
+
+            sim.faults().beginOutage("db1", Outage.POWER_OFF);
+
+            script.awaitCluster("db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRejoinIsRepeatedAfterAFailedStatement(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().onStatement(on("db1", Kind.START_REPLICATION), StatementOutcome.FAIL);
+
+            sim.faults().endOutage("db1");
+
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @Test
+    void anErrorOfTheOldSourceDoesNotKeepARepointedReplicaStopped() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofSeconds(1));
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(3), values -> true);
+            script.start();
+            sim.faults().beforeStatement(on("db3", Kind.CHANGE_SOURCE), script::crashLeader);
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMillis(500));
+            sim.faults().restart("db1", /* isWritable= */ false, 1);
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTakeoverSucceedsIfTheConvergenceRepairsAFailedStep(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db1", Kind.START_REPLICATION), StatementOutcome.FAIL);
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isTrue();
+            assertThat(sim.server("db1").isReplicating()).isTrue();
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @Test
+    void aResumedTakeoverWaitsForItsLeaseBeforeItGivesUpOnAServer() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                script.crashLeader();
+                sim.faults()
+                        .beforeStatement(
+                                on("db1", Kind.SET_READ_ONLY),
+                                () -> sim.faults().suspendLease(Duration.ofSeconds(1)));
+            });
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isTrue();
+            assertThat(sim.server("db2").source()).isEmpty();
+        });
+    }
+
+    @Test
+    void aForcedFailoverWhoseResumedPromotionFailsRestoresWrites() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    /** The steps are the freeze, the statement that stops the replica, and the change of its source. */
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, db2, STOP_REPLICATION",
+        "MYSQL, db3, STOP_REPLICATION",
+        "MYSQL, db3, CHANGE_SOURCE",
+        "MARIADB, db2, STOP_REPLICATION",
+        "MARIADB, db3, STOP_REPLICATION",
+        "MARIADB, db3, CHANGE_SOURCE"
+    })
+    void aReplicaThatAnOperatorStartsDuringAFailoverEndsRunning(Flavor flavor, String host, Kind statement) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.faults()
+                    .beforeStatement(
+                            on(host, statement), () -> sim.server("db3").startReplication(ReplicationThreads.BOTH));
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void aReplicaThatTheFreezeCouldNotStopIsComparedBeforeItIsRepointed() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofSeconds(1));
+            sim.addLoad(Duration.ofMillis(50));
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ZERO, values -> {
+                sim.faults().onStatement(on("db3", Kind.STOP_REPLICATION), StatementOutcome.FAIL);
+                return true;
+            });
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().onStatement(on("db3", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
+                sim.network().heal("db1", "db3");
+            });
+
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
+                    .containsExactly(sim.key("db3"));
+            assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+        });
+    }
+
+    @Test
+    void aLackOfSemiSyncReplicasDoesNotKeepARestartedPrimaryReadOnly() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofSeconds(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().stopReplica("db2");
+
+            script.restart("db1", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db1", "db3");
+        });
+    }
+}
