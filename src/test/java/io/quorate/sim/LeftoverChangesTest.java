@@ -170,6 +170,28 @@ class LeftoverChangesTest {
         });
     }
 
+    @Test
+    void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.LOSE_REQUEST);
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the publication",
+                    () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")));
+            sim.faults().beginOutage("db2", Outage.ISOLATE);
+            script.crashLeader();
+            sim.awaitRecovery();
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
     /** The steps are the freeze, the statement that stops the replica, and the change of its source. */
     @ParameterizedTest
     @CsvSource({
@@ -193,6 +215,50 @@ class LeftoverChangesTest {
             sim.faults().kill("db1");
 
             script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatAnOperatorStartsDuringATakeoverKeepsRunning(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ofSeconds(1), values -> {
+                sim.faults().startReplica("db3");
+                return true;
+            });
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            script.awaitCluster(sim.checkedClusters().get(0).newestPrimary().name(), "db3");
+        });
+    }
+
+    @Test
+    void aPrimaryIsReleasedOnceItsLostCandidateShowsThatItWasNotPromoted() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(1), values -> {
+                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                script.crashLeader();
+                return true;
+            });
+            sim.start();
+            sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db1", "db2", "db3");
         });
     }
 

@@ -143,7 +143,8 @@ final class ConvergenceAction {
                     .run(key, planCount > 0, server -> {
                         isReplicating = server.isReplicating();
                         wasRunning |= (repair.entry().previous().isEmpty()
-                                        || repair.entry().isStoppedReplica())
+                                        || (repair.entry().isOfFailover()
+                                                && repair.entry().isStoppedReplica()))
                                 && isRunning(server, repair.entry());
                         return repair.intent().with(key, entry(repair));
                     });

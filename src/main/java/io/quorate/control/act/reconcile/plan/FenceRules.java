@@ -103,6 +103,9 @@ public final class FenceRules {
         if (status.state() == State.REPLACING) {
             return resolveUnfinishedFailover(server);
         }
+        if (wasNeverReplaced()) {
+            return statusChange(Event.REJOINED, " is still the primary: " + status.primary() + " was not promoted");
+        }
         if (evidence.hasRejoined(server, facts.statuses())) {
             // Do not record the rejoin while an operation holds the server's lock: a clone, for example, may still
             // restart the server.
@@ -116,6 +119,23 @@ public final class FenceRules {
                     Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
         }
         return releaseIfPrimaryAgain();
+    }
+
+    /** Whether the server was fenced only because a candidate did not answer, and that candidate still has it as its source. */
+    private boolean wasNeverReplaced() {
+        return status.isFenced()
+                && status.role() == ServerStatus.Role.PRIMARY
+                && facts.statuses().isFenced(status.primary())
+                && facts.state()
+                        .recoveries()
+                        .recovery(status.recoveryUid())
+                        .filter(failover -> failover.successor().isEmpty())
+                        .isPresent()
+                && facts.policy(status).promotion().appliesMySqlPromotion()
+                && facts.probedSince(status.primary(), status.since())
+                        .filter(candidate ->
+                                candidate.isReadOnly() && candidate.upstream().equals(Optional.of(status.key())))
+                        .isPresent();
     }
 
     private Optional<ServerRepair> resolveUnfinishedFailover(Instance server) {

@@ -18,6 +18,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.health.SemiSyncVerdict;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,13 +66,44 @@ final class SiblingMoves {
                 .plan(planContext)
                 .fold(
                         ready -> {
-                            addMove(sibling, ready.plan());
+                            addMove(sibling, withoutNeedlessStop(sibling, ready.plan()));
                             return true;
                         },
                         refusal -> {
                             leaveBehind(sibling, refusal);
                             return false;
                         });
+    }
+
+    /** If an operator starts a stopped replica during the hooks, its move then fails instead of stopping it again. */
+    private Plan withoutNeedlessStop(Member sibling, Plan move) {
+        boolean isStopped = sibling.channel()
+                .filter(channel -> channel.usesGtid()
+                        && ServerIntent.Threads.startedIn(channel).equals(ServerIntent.Threads.NONE))
+                .isPresent();
+        if (!isStopped) {
+            return move;
+        }
+        return new Plan(
+                move.stages().stream()
+                        .map(stage -> new Stage(
+                                stage.purpose(),
+                                stage.stepsPerServer().stream()
+                                        .map(steps -> new ServerSteps(
+                                                steps.key(),
+                                                steps.failurePolicy(),
+                                                withoutStops(steps.steps()),
+                                                withoutStops(steps.rollback())))
+                                        .toList(),
+                                stage.maxConcurrency()))
+                        .toList(),
+                move.finallySteps());
+    }
+
+    private static List<Step> withoutStops(List<Step> steps) {
+        return steps.stream()
+                .filter(step -> !(step instanceof Step.StopReplication))
+                .toList();
     }
 
     private void addMove(Member sibling, Plan plan) {

@@ -204,11 +204,12 @@ final class EarlierCandidates {
     private void dropUnreachable(InstanceKey candidate) throws FailoverAborted {
         state.progress.addParticipant(candidate);
         if (promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.UNKNOWN) {
-            if (!state.fencedCandidates.contains(candidate)) {
-                state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
-                fence(candidate, "it is unreachable");
-            }
             state.hasAbandonedPromotion = true;
+            if (intent.current().primary().equals(candidate)) {
+                state.lostCandidates.add(candidate);
+            } else {
+                fenceIfNecessary(candidate);
+            }
             return;
         }
         // Recording the promotion again also ends the candidate's fence.
@@ -219,6 +220,21 @@ final class EarlierCandidates {
                 Undo.REPLICAS_ONLY,
                 candidate + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
                         + " this recovery to allow another failover");
+    }
+
+    /** A published candidate is the primary, and is fenced only once another replica has been chosen to replace it. */
+    void fencePublishedCandidate() {
+        InstanceKey primary = intent.current().primary();
+        if (state.lostCandidates.contains(primary)) {
+            fenceIfNecessary(primary);
+        }
+    }
+
+    private void fenceIfNecessary(InstanceKey candidate) {
+        if (!state.fencedCandidates.contains(candidate)) {
+            state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
+            fence(candidate, "it is unreachable");
+        }
     }
 
     private void fence(InstanceKey candidate, String reason) {

@@ -135,6 +135,7 @@ public final class PrimaryFailover implements Procedure {
         ChosenCandidate candidate;
         do {
             candidate = selection.next();
+            earlier.fencePublishedCandidate();
         } while (!(catchUp(candidate) && fence(candidate) && promote(candidate) && makeWritable(candidate)));
         return repoint(candidate);
     }
