@@ -10,10 +10,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The servers that a script has set up as one cluster, with their recoveries and their policy. The invariants apply
@@ -25,7 +27,8 @@ final class CheckedCluster {
     private final String name;
     private Optional<String> id = Optional.empty();
     private Optional<CachedPolicy> cachedPolicy = Optional.empty();
-    private boolean isTamperedWith;
+    private final Set<String> tamperedHosts = new HashSet<>();
+    private boolean isRestored;
 
     private record CachedPolicy(Configuration configuration, Map<String, String> settings, ClusterPolicy policy) {}
 
@@ -126,16 +129,48 @@ final class CheckedCluster {
         return count >= (primary.flavor() == Flavor.MARIADB ? 1 : setting(DurabilityKeys.ACKNOWLEDGEMENTS));
     }
 
-    /**
-     * Leaves out the invariants of roles from now on. They assume that an address keeps its server, that Quorate knows
-     * every replica, and that only Quorate changes a server's role.
-     */
-    void markTamperedWith() {
-        isTamperedWith = true;
+    /** Records that someone has changed the server's identity, data or role behind Quorate's back. */
+    void markTampered(SimServer server) {
+        tamperedHosts.add(server.name());
     }
 
-    boolean isTamperedWith() {
-        return isTamperedWith;
+    /** Records that a backup has brought back outdated tags, downtimes and policies. */
+    void markRestored() {
+        isRestored = true;
+    }
+
+    boolean isRestored() {
+        return isRestored;
+    }
+
+    /** If so, neither a forecast nor a replay without Quorate says what should happen. */
+    boolean hasTampering() {
+        return isRestored || !tamperedHosts.isEmpty();
+    }
+
+    /** If so, no server is left against which roles and rows could be judged. */
+    boolean hasTamperedPrimary() {
+        return !tamperedHosts.isEmpty()
+                && tamperedHosts.contains(newestPrimary().name());
+    }
+
+    /** Whether the server, or one from which it replicates, was tampered with. */
+    boolean isTampered(SimServer server) {
+        if (tamperedHosts.isEmpty()) {
+            return false;
+        }
+        return Stream.iterate(
+                        Optional.of(server),
+                        Optional::isPresent,
+                        current -> current.flatMap(SimServer::source).flatMap(sim.network()::find))
+                .limit(sim.servers().size())
+                .anyMatch(
+                        current -> tamperedHosts.contains(current.orElseThrow().name()));
+    }
+
+    /** The servers to which the invariants of roles apply. */
+    List<SimServer> untamperedServers() {
+        return servers().stream().filter(server -> !isTampered(server)).toList();
     }
 
     @Override

@@ -197,7 +197,7 @@ final class ErasureIncidents {
             if (replica.isUp() && replica != cluster.primary() && !tampering.hasStrangers()) {
                 faults.stopReplica(replica.name());
                 if (logs == 1) {
-                    tampering.change(replica + " runs without log_replica_updates", replica::disableLogReplicaUpdates);
+                    tampering.change(replica, "runs without log_replica_updates", replica::disableLogReplicaUpdates);
                 } else if (logs == 2) {
                     sim.traceSetup(replica + " purges its binary logs");
                     replica.purgeBinaryLogs();
@@ -214,7 +214,7 @@ final class ErasureIncidents {
         cluster.replicas().stream()
                 .filter(other -> other != replica)
                 .forEach(other -> faults.delayReceiver(other.name(), Duration.ofMillis(600)));
-        tampering.change(replica + " is delayed by an hour", () -> replica.setSqlDelay(Duration.ofHours(1)));
+        tampering.change(replica, "is delayed by an hour", () -> replica.setSqlDelay(Duration.ofHours(1)));
         sim.sleep(Duration.ofMillis(500));
         if (!replace(primary, Outage.KILL)) {
             return;
@@ -268,8 +268,8 @@ final class ErasureIncidents {
             case 1 -> makeWritable(server);
             case 2 -> tampering.attachUnmonitoredReplica(server);
             case 3 -> {
-                cluster.checked().markTamperedWith();
                 SimServer replica = tampering.addMonitoredServer(newServer -> {
+                    cluster.checked().markTampered(newServer);
                     newServer.setReadOnly(true);
                     newServer.replicateFrom(server);
                     newServer.stopReplication(ReplicationThreads.BOTH);
@@ -284,14 +284,14 @@ final class ErasureIncidents {
 
     private void makeWritable(SimServer server) {
         if (server.isUp()) {
-            tampering.change(server + " is made writable", () -> faults.makeWritableByHand(server));
+            tampering.change(server, "is made writable", () -> faults.makeWritableByHand(server));
         }
     }
 
     private void addSecondChannel(SimServer server) {
         if (server.source().isPresent()) {
             tampering.change(
-                    server + " gets a second channel", () -> server.setSecondSource(Optional.of(sim.key("elsewhere"))));
+                    server, "gets a second channel", () -> server.setSecondSource(Optional.of(sim.key("elsewhere"))));
             sim.recordCoverage(ErasureCoverage.SECOND_CHANNEL);
         }
     }
@@ -342,7 +342,7 @@ final class ErasureIncidents {
             case 8 -> makeWritable(server);
             case 9, 10 -> tampering.attachUnmonitoredReplica(server);
             case 11, 12 ->
-                tampering.change(server + " becomes a delayed replica of the primary", () -> {
+                tampering.change(server, "becomes a delayed replica of the primary", () -> {
                     server.setSqlDelay(Duration.ofHours(1));
                     server.connectAtOnceTo(cluster.primary());
                 });

@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
@@ -35,7 +36,11 @@ final class ErasureSteps implements SimRaft.Listener {
         this.sim = sim;
         sim.raft().listen(this);
         sim.watchStatements(statement -> {
-            if (statement.kind() != Statement.Kind.CHANGE_HISTORY) {
+            // Other work can run before the operation has read the server, and no check could see a change at that
+            // time.
+            if (statement.kind() != Statement.Kind.CHANGE_HISTORY
+                    && statement.claim().kind() != WriteClaim.Kind.REPAIR
+                    && statement.claim().kind() != WriteClaim.Kind.RECONNECT) {
                 count(statement.server().key());
             }
         });

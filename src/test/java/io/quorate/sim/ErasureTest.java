@@ -54,7 +54,7 @@ class ErasureTest {
 
     private static void start(Simulation sim, String... replicas) {
         sim.addCluster("db1", replicas);
-        sim.checkedClusters().forEach(CheckedCluster::markTamperedWith);
+        sim.servers().forEach(server -> sim.checkedCluster(server).markTampered(server));
         List<SimServer> members = sim.servers();
         members.forEach(server -> server.setConnectRetry(Duration.ofSeconds(1)));
         sim.addLoad(Duration.ofMillis(100)).pickOnly(members::contains);

@@ -277,6 +277,20 @@ public final class Faults {
         replica.stopReplication(threads);
     }
 
+    /** Starts a stopped replica, as an operator would. */
+    void startReplica(String host) {
+        SimServer replica = simulation.server(host);
+        traceFault(replica, "start replication on " + host);
+        stoppedReplicas.remove(replica);
+        lastLagNanos.put(replica, loop.now());
+        remember(replica, sim -> {
+            if (sim.server(host).isUp()) {
+                sim.faults().startReplica(host);
+            }
+        });
+        replica.startReplication(ReplicationThreads.BOTH);
+    }
+
     /** Makes the replica notice a lost connection after seconds, and give up after two attempts. */
     void shortenConnectionAttempts(String host) {
         SimServer replica = simulation.server(host);

@@ -74,7 +74,7 @@ final class FinalStateChecks {
 
     /** The first violation in the current state; empty if there is none. */
     Optional<InvariantViolation> violation() {
-        if (cluster.isTamperedWith()) {
+        if (cluster.hasTamperedPrimary()) {
             return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
         }
         return findUnfinishedWork()
@@ -107,9 +107,9 @@ final class FinalStateChecks {
                         + (recovery.isRunning() ? " is still running" : " has pending hooks"));
             }
         }
-        for (SimServer server : reachableServers()) {
+        for (SimServer server : reachable(cluster.servers())) {
             for (String tag : TEMPORARY_TAGS) {
-                // A promoted server has no source, and keeps its forced-reconnect tag until it is a replica again.
+                // A candidate that has no source keeps its tags until it has converged.
                 if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
                     return Optional.of(server.name() + " still has the tag " + tag);
                 }
@@ -120,7 +120,8 @@ final class FinalStateChecks {
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
-                    && !cluster.isTamperedWith()) {
+                    && !cluster.isTampered(server)
+                    && !cluster.hasTamperedPrimary()) {
                 return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
@@ -215,7 +216,7 @@ final class FinalStateChecks {
     /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */
     private Optional<String> findUnreportedBrokenReplica() {
         SimServer primary = primary().orElse(null);
-        for (SimServer server : cluster.servers()) {
+        for (SimServer server : cluster.untamperedServers()) {
             if (server == primary
                     || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
@@ -368,7 +369,7 @@ final class FinalStateChecks {
         if (primary == null
                 || acknowledgedWrites.isEmpty()
                 || faults.mayReuseGtids(cluster)
-                || cluster.isTamperedWith()) {
+                || cluster.hasTamperedPrimary()) {
             return;
         }
         simulation.recordCoverage(Coverage.SEMI_SYNC_COMMIT);
@@ -422,7 +423,11 @@ final class FinalStateChecks {
     }
 
     private List<SimServer> reachableServers() {
-        return cluster.servers().stream()
+        return reachable(cluster.untamperedServers());
+    }
+
+    private List<SimServer> reachable(List<SimServer> servers) {
+        return servers.stream()
                 .filter(server -> simulation
                         .faults()
                         .ongoingOutage(server)

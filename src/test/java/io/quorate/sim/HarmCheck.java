@@ -36,7 +36,7 @@ final class HarmCheck {
     private void awaitCommit() {
         // A replay can win a race between the servers that the real run lost, so it proves nothing about an untouched
         // cluster.
-        if (checked.isTamperedWith()
+        if (checked.hasTampering()
                 || cluster.canCommit()
                 || cluster.isUntouched()
                 || !ObservedRun.canCommit(sim, cluster)) {
@@ -49,7 +49,7 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
-                && !checked.isTamperedWith()) {
+                && !checked.hasTampering()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
                 throw new InvariantViolation(
@@ -150,7 +150,19 @@ final class HarmCheck {
      */
     private boolean isLeftAloneAndReported() {
         return cluster.primary().isWritable()
-                && (cluster.hasLeftoverSemiSync() || (cluster.operator().hasMaintenance() && hasCriticalFinding()));
+                && (cluster.hasLeftoverSemiSync()
+                        || ((cluster.operator().hasMaintenance() || isExactSemiSyncSuspended())
+                                && hasCriticalFinding()));
+    }
+
+    /** {@code semiSync=exact} works through a recovery, and a downtime of the primary stops every recovery. */
+    private boolean isExactSemiSyncSuspended() {
+        return checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
+                && sim.leader()
+                        .flatMap(
+                                leader -> leader.view().member(cluster.primary().key()))
+                        .filter(primary -> primary.isDowntimedAt(sim.clock().instant()))
+                        .isPresent();
     }
 
     private boolean hasCriticalFinding() {

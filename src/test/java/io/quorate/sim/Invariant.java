@@ -130,7 +130,7 @@ public enum Invariant {
      */
     WHOLE,
 
-    /** Quorate reverts no change that an operator has made by hand in a whole cluster. */
+    /** Quorate reverts no change that an operator has made by hand, also to a server that has not converged yet. */
     ADOPTION,
 
     /**

@@ -48,7 +48,7 @@ final class Invariants {
 
         statementChecks.check(statement);
         if ((outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY)
-                && !simulation.checkedCluster(statement.server()).isTamperedWith()) {
+                && !simulation.checkedCluster(statement.server()).hasTamperedPrimary()) {
             promotionChecks.checkBeforeStatement(statement);
         }
     }
@@ -59,11 +59,11 @@ final class Invariants {
 
     private void checkSingleWritableServer(CheckedCluster cluster) {
         Faults faults = simulation.faults();
-        List<SimServer> writableServers = cluster.servers().stream()
+        List<SimServer> writableServers = cluster.untamperedServers().stream()
                 .filter(server ->
                         server.isWritable() && faults.ongoingOutage(server).isEmpty())
                 .toList();
-        if (writableServers.size() < 2 || cluster.isTamperedWith()) {
+        if (writableServers.size() < 2 || cluster.hasTamperedPrimary()) {
             lastSingleWriterNanos.put(cluster, loop.now());
             return;
         }

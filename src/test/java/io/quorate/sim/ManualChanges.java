@@ -1,19 +1,23 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.model.intent.ServerIntent;
 import io.quorate.sim.server.SimServer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** An operator changes a whole cluster with SQL, while all checks stay on. Checks {@link Invariant#ADOPTION}. */
+/** An operator changes a cluster with SQL, while all checks stay on. Checks {@link Invariant#ADOPTION}. */
 record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
 
     /** Blocks. Does nothing in most clusters, to save time. */
     void makeOne() {
         List<SimServer> replicas = cluster.replicas();
         SimServer primary = cluster.primary();
-        if (!dice.oneIn(3) || replicas.size() < 2 || !primary.isWritable()) {
+        if (!dice.oneIn(3)
+                || replicas.size() < 2
+                || !primary.isWritable()
+                || cluster.checked().hasTampering()) {
             return;
         }
         awaitProbes();
@@ -38,11 +42,82 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
         }
     }
 
+    /** Starts a stopped replica at a random step of the incident. {@link Invariant#WHOLE} then demands that it replicates. */
+    void startReplicaDuringIncident(ExtraFaults extraFaults) {
+        if (dice.oneIn(3)) {
+            extraFaults.atStep(
+                    dice.between(1, ExtraFaults.TYPICAL_FAILOVER_STEPS),
+                    () -> cluster.checked().servers().stream()
+                            .filter(server -> server.isUp()
+                                    && server.source().isPresent()
+                                    && sim.faults().wasStopped(server)
+                                    && !server.isApplierBroken())
+                            .findFirst()
+                            .ifPresent(replica -> sim.faults().startReplica(replica.name())));
+        }
+    }
+
+    /** Moves a replica that Quorate still wants to repoint, as soon as that replica is back. Returns the check for the end. */
+    Runnable overtakeConvergence() {
+        SimServer source = cluster.replicas().stream()
+                .filter(server -> sim.faults().ongoingOutage(server).isEmpty() && !server.isDelayed())
+                .findFirst()
+                .orElse(null);
+        SimServer replica = cluster.checked().servers().stream()
+                .filter(this::waitsForConvergence)
+                .findFirst()
+                .orElse(null);
+        if (source == null || replica == null || cluster.checked().hasTampering() || dice.oneIn(2)) {
+            return () -> {};
+        }
+        // Quorate cannot tell a source that it has found or set itself from the same source set by hand.
+        boolean isKnownSource = sim.state()
+                .clusterIntents()
+                .changing(replica.key())
+                .flatMap(intent -> intent.server(replica.key()))
+                .orElseThrow()
+                .knownSources()
+                .contains(source.key());
+        sim.faults().endOutage(replica.name());
+        if (isKnownSource
+                || !source.heldWrites().containsAll(replica.heldWrites())
+                || replica.source().isEmpty()) {
+            return () -> {};
+        }
+        String description = "moves " + replica + " below " + source + " before Quorate has repointed it";
+        trace(description);
+        replica.replicateFrom(source);
+        return () -> {
+            awaitProbes();
+            checkKept(description, () -> replica.source().equals(Optional.of(source.key())));
+        };
+    }
+
+    private boolean waitsForConvergence(SimServer server) {
+        return sim.faults().ongoingOutage(server).isPresent()
+                && sim.state()
+                        .clusterIntents()
+                        .changing(server.key())
+                        .flatMap(intent -> intent.server(server.key()))
+                        .filter(entry -> entry.role() == ServerIntent.Role.REPLICA
+                                && entry.kind().replacesPrimary()
+                                && !entry.isRollback())
+                        .isPresent();
+    }
+
     private void change(String description, Runnable statements, BooleanSupplier isKept) {
-        sim.traceOperator(cluster.name() + ": " + description + " by hand");
-        sim.recordCoverage(Coverage.MANUAL_CHANGE);
+        trace(description);
         statements.run();
         awaitProbes();
+        checkKept(description, isKept);
+    }
+
+    private void trace(String description) {
+        sim.traceOperator(cluster.name() + ": " + description + " by hand");
+        sim.recordCoverage(Coverage.MANUAL_CHANGE);
+    }
+
+    private void checkKept(String description, BooleanSupplier isKept) {
         if (!isKept.getAsBoolean()) {
             throw new InvariantViolation(
                     Invariant.ADOPTION,

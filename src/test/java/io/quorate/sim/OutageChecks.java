@@ -34,7 +34,7 @@ final class OutageChecks {
     /** Blocks until clients can commit or the outage is reported. */
     void awaitReport() {
         long startNanos = sim.clock().nanoTime();
-        while (!cluster.checked().isTamperedWith() && worstFinding().isEmpty() && !cluster.canCommit()) {
+        while (!cluster.checked().hasTampering() && worstFinding().isEmpty() && !cluster.canCommit()) {
             long nowNanos = sim.clock().nanoTime();
             startNanos = sim.leader().isEmpty()
                     ? nowNanos
@@ -51,7 +51,7 @@ final class OutageChecks {
 
     /** Runs the command of the worst finding for as long as clients cannot commit. Call after all other checks. */
     void followAdvice() {
-        for (int i = 0; i < MAX_COMMANDS && !cluster.checked().isTamperedWith(); i++) {
+        for (int i = 0; i < MAX_COMMANDS && !cluster.checked().hasTampering(); i++) {
             Optional<String> command = firstCommand();
             if (command.isEmpty()
                     || cluster.canCommit()

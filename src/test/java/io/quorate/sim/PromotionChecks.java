@@ -121,7 +121,7 @@ final class PromotionChecks implements SimRaft.Listener {
                         .configuration()
                         .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                         .toNanos();
-        for (SimServer serverWithCommit : cluster.servers()) {
+        for (SimServer serverWithCommit : cluster.untamperedServers()) {
             Optional<Write> missingWrite =
                     missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
             if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
@@ -188,7 +188,7 @@ final class PromotionChecks implements SimRaft.Listener {
                     simulation.network().server(recovery.failure().key());
             if (recovery.kind().replacesPrimary()
                     && resolution.result().isSuccessful()
-                    && !simulation.checkedCluster(failedServer).isTamperedWith()) {
+                    && !simulation.checkedCluster(failedServer).hasTamperedPrimary()) {
                 checkSuccessfulRecovery(recovery, resolution.result());
             }
         }

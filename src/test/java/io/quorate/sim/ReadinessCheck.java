@@ -97,7 +97,7 @@ final class ReadinessCheck {
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
         return faults.nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) <= 1
-                && !cluster.checked().isTamperedWith()
+                && !cluster.checked().hasTampering()
                 && !cluster.operator().wasSwitchChangedSince(forecastAtNanos)
                 && firstOutage().filter(period -> period.endNanos >= replacedAt).isPresent()
                 && !faults.hadFailedStatement(primary, forecastAtNanos)

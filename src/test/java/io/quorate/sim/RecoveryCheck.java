@@ -94,7 +94,7 @@ final class RecoveryCheck {
         boolean isNoReplicaInDoubt = checked.servers().stream()
                 .allMatch(server -> server == failure.server || isSteady(server) || isLongGone(server));
         if (!failure.isOngoing()
-                || checked.isTamperedWith()
+                || checked.hasTampering()
                 || faults.mayReuseGtids(checked)
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()

@@ -62,7 +62,7 @@ final class RepairChecks {
     }
 
     private void check(Statement statement) {
-        if (!isOfRepair(statement) || cluster.checked().isTamperedWith()) {
+        if (!isOfRepair(statement) || cluster.checked().hasTampering()) {
             return;
         }
         sim.recordCoverage(Coverage.REPAIR);
@@ -117,6 +117,17 @@ final class RepairChecks {
                         .isPresent();
     }
 
+    /** The failover has reported it, and a repair would discard its transactions. */
+    private boolean isLostAndAhead(SimServer replica) {
+        return sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(replica.key())
+                        .filter(ServerStatus::isLeftBehind)
+                        .isPresent()
+                && !cluster.primary().heldWrites().containsAll(replica.heldWrites());
+    }
+
     /** Without a primary there is nothing to repair. */
     private boolean isSettled(SimServer replica) {
         SimServer primary = cluster.primary();
@@ -126,6 +137,7 @@ final class RepairChecks {
         return primary == replica
                 || sim.state().recoveries().serverStatuses().isFenced(replica.key())
                 || wasStoppedByFailedRejoin(replica)
+                || isLostAndAhead(replica)
                 || !primary.isWritable()
                 || deliberatelyStopped.contains(replica)
                 || !cluster.checked().setting(RepairKeys.REPAIR_REPLICATION)

@@ -39,10 +39,9 @@ final class Restores implements SimRaft.Listener {
         }
     }
 
-    /** A restore brings back outdated records of roles and policies, so it tampers with every cluster. */
     void restoreAfter(Duration delay) {
         sim.sleep(delay);
-        sim.checkedClusters().forEach(CheckedCluster::markTamperedWith);
+        sim.checkedClusters().forEach(CheckedCluster::markRestored);
         SimBackups.restore(sim, dice.pick(backups), dice.oneIn(2));
     }
 }

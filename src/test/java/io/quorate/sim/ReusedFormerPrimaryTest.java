@@ -22,7 +22,7 @@ class ReusedFormerPrimaryTest {
             var unused = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             // Two writable servers are intended here.
-            sim.checkedClusters().forEach(CheckedCluster::markTamperedWith);
+            sim.servers().forEach(server -> sim.checkedCluster(server).markTampered(server));
             SimServer demoted = sim.server("db1");
             restart(sim, /* isWritable= */ false);
 

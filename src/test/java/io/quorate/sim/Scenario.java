@@ -100,14 +100,18 @@ final class Scenario {
             clusters.forEach(cluster -> new OutageChecks(sim, cluster).followAdvice());
         }
         clusters.stream()
-                .filter(cluster -> !cluster.hasGotHelp() && !cluster.checked().isTamperedWith())
+                .filter(cluster -> !cluster.hasGotHelp() && !cluster.checked().hasTamperedPrimary())
                 .map(cluster -> sim.fork(cluster.name(), () -> heal(cluster)))
                 .toList()
                 .forEach(sim.clock()::await);
     }
 
     private void heal(ScenarioCluster cluster) {
+        ManualChanges operator = new ManualChanges(
+                sim, new Dice(new SplittableRandom(cluster.plan().seed() + 1)), cluster);
+        Runnable checkAdoption = operator.overtakeConvergence();
         new WholeCheck(sim, cluster).healAndAwait();
+        checkAdoption.run();
         cluster.checkCommitsAndRoutes();
         new OutageChecks(sim, cluster).followAdvice();
         new ManualChanges(sim, dice.split(), cluster).makeOne();

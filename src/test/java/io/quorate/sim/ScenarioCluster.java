@@ -111,7 +111,7 @@ final class ScenarioCluster {
 
     /** Repairs the servers and acknowledges the recoveries. Returns whether the cluster is fit for another episode. */
     boolean returnToService() {
-        if (checked.isTamperedWith()) {
+        if (checked.hasTampering()) {
             return false;
         }
         checked.servers().forEach(server -> sim.faults().endOutage(server.name()));
@@ -226,13 +226,13 @@ final class ScenarioCluster {
     private boolean isKnownToClients(SimServer server) {
         return checked.contains(server)
                 && !server.isNewAtAddress()
-                && (!checked.isTamperedWith() || checked.hasBeenPrimary(server));
+                && (!checked.hasTampering() || checked.hasBeenPrimary(server));
     }
 
     /** Tries to commit, through the proxy if there is one. Blocks for a moment. */
     boolean canCommit() {
         List<Write> writes = proxy.map(route -> route.writer().stream())
-                .orElseGet(() -> checked.servers().stream().filter(SimServer::isWritable))
+                .orElseGet(() -> checked.untamperedServers().stream().filter(SimServer::isWritable))
                 .map(tester::write)
                 .toList();
         return sim.waitUntil(() -> writes.stream().anyMatch(Write::isAcknowledged), COMMIT_TIME);
@@ -253,10 +253,11 @@ final class ScenarioCluster {
     }
 
     void checkCommitsAndRoutes() {
-        if (checked.isTamperedWith() || !checked.runningRecoveries().isEmpty()) {
+        if (checked.hasTamperedPrimary() || !checked.runningRecoveries().isEmpty()) {
             return;
         }
-        losslessChecks.ifPresent(checks -> {
+        // A restore may have brought back another durability.
+        losslessChecks.filter(checks -> !checked.isRestored()).ifPresent(checks -> {
             checks.check();
             sim.recordCoverage(Coverage.LOSSLESS_CHECKED);
         });

@@ -210,7 +210,7 @@ public final class Simulation {
         spareHosts.add(host);
         separateClustersByHost.put(host, new CheckedCluster(this, host));
         SimServer server = network.addServer(host, flavor);
-        checkedCluster(server).markTamperedWith();
+        checkedCluster(server).markTampered(server);
         return server;
     }
 

@@ -4,6 +4,7 @@ import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
@@ -62,6 +63,12 @@ final class Stage {
             cluster.expectLossless();
             sim.traceSetup(cluster.name() + ": " + episode.incident() + " begins");
             sim.recordCoverage(episode.incident());
+            if (episode.circumstances().contains(Circumstance.STOPPED_REPLICA)
+                    && Set.of(Incident.PRIMARY_FAILURE, Incident.FORCED_FAILOVER, Incident.TAKEOVER)
+                            .contains(episode.incident())) {
+                new ManualChanges(sim, new Dice(new SplittableRandom(episode.seed() + 1)), cluster)
+                        .startReplicaDuringIncident(extraFaults);
+            }
             episode.incident().run(this);
         }
         extraFaults.finish();

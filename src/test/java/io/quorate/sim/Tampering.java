@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The changes that others than Quorate make to a cluster's servers. Most of them end the checks of that cluster's roles;
- * see {@link CheckedCluster#markTamperedWith}.
+ * The changes that others than Quorate make to a cluster's servers. The checks of roles then leave out the
+ * changed server; see {@link CheckedCluster#markTampered}.
  */
 final class Tampering {
 
@@ -40,9 +40,9 @@ final class Tampering {
     }
 
     /** Makes a change that Quorate does not expect. */
-    void change(String description, Runnable change) {
-        cluster.checked().markTamperedWith();
-        sim.traceSetup(description);
+    void change(SimServer server, String description, Runnable change) {
+        cluster.checked().markTampered(server);
+        sim.traceSetup(server + " " + description);
         change.run();
     }
 
@@ -62,8 +62,8 @@ final class Tampering {
 
     /** Connects a replica that no node can reach. The source lists the replica, or shows only its dump thread. */
     void attachUnmonitoredReplica(SimServer source) {
-        cluster.checked().markTamperedWith();
         SimServer replica = sim.addSpareServer(cluster.nextHost());
+        cluster.checked().markTampered(replica);
         sim.traceSetup("the unmonitored " + replica + " replicates from " + source);
         sim.nodeNames().forEach(node -> sim.network().cut(node, replica.name()));
         replica.setReportsHost(dice.oneIn(3));
@@ -84,8 +84,8 @@ final class Tampering {
     }
 
     private void reuseAddress(String host, Stranger kind) {
-        cluster.checked().markTamperedWith();
         SimServer oldServer = sim.server(host);
+        cluster.checked().markTampered(oldServer);
         boolean keepsServerId = oldServer.flavor() == Flavor.MARIADB
                 && (kind == Stranger.UNRELATED || kind == Stranger.FROM_NEIGHBOR)
                 && dice.oneIn(2);
@@ -115,7 +115,7 @@ final class Tampering {
 
     /** Deletes the server's rows, and tags the server as an operator would. Blocks. */
     void makeIncomplete(SimServer server) {
-        cluster.checked().markTamperedWith();
+        cluster.checked().markTampered(server);
         sim.commitPersistently(new MetadataChange.PutTag(server.key(), ReplicationGap.TAG, "filtered"));
         if (server.isUp()) {
             server.deleteRowsUnlogged();

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RepairKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.model.IncompleteData;
@@ -60,8 +61,9 @@ final class WholeCheck {
         if (sim.leader().isEmpty() || !checked.runningRecoveries().isEmpty()) {
             return Optional.of("a recovery is running, or there is no leader");
         }
-        List<SimServer> writers =
-                checked.servers().stream().filter(SimServer::isWritable).toList();
+        List<SimServer> writers = checked.untamperedServers().stream()
+                .filter(SimServer::isWritable)
+                .toList();
         if (writers.isEmpty()) {
             return needsPersonToOpen(cluster.primary()) && hasCriticalFinding()
                     ? Optional.empty()
@@ -74,7 +76,7 @@ final class WholeCheck {
         if (primary.source().isPresent()) {
             return Optional.of("the primary has a source");
         }
-        for (SimServer server : checked.servers()) {
+        for (SimServer server : checked.untamperedServers()) {
             Optional<String> defect = (server == primary || follows(server, primary))
                     ? findChangedSetting(server)
                     : explainAbsence(server, primary);
@@ -120,6 +122,7 @@ final class WholeCheck {
         boolean isUnsound = !primary.heldWrites().containsAll(server.heldWrites())
                 || server.isApplierBroken()
                 || hasLostOwnWrites(server, primary)
+                || looksReplaced(server)
                 || sim.tags(server.name()).containsKey(PendingCopy.TAG)
                 || sim.tags(server.name()).containsKey(IncompleteData.TAG);
         boolean isLeftOutByPolicy =
@@ -131,7 +134,10 @@ final class WholeCheck {
                                 .of(server.key())
                                 .filter(ServerStatus::isUnresolved)
                                 .isPresent();
-        return isUnsound || isLeftOutByPolicy || faults.wasStopped(server);
+        boolean isRepairOff = server.isRejectedBySource()
+                && faults.hasSourceLostData(server)
+                && !checked.setting(RepairKeys.REPAIR_REPLICATION);
+        return isUnsound || isLeftOutByPolicy || isRepairOff || faults.wasStopped(server);
     }
 
     /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */
@@ -142,6 +148,14 @@ final class WholeCheck {
                                 write.server() == server && primary.hasRowOf(write) && !server.hasRowOf(write));
     }
 
+    /** A MariaDB server has no UUID, so one that has lost recorded transactions may be another server. */
+    private boolean looksReplaced(SimServer server) {
+        return faults.hasLostData(server)
+                && cluster.findings()
+                        .anyMatch(finding -> finding.is(FindingCode.SERVER_REPLACED)
+                                && finding.server().equals(Optional.of(server.key())));
+    }
+
     private Optional<String> findChangedSetting(SimServer server) {
         if (server.isOffline() || server.isNetTimeoutLowered()) {
             return Optional.of(server + " keeps offline_mode or a lowered replica_net_timeout");
@@ -150,8 +164,6 @@ final class WholeCheck {
             return Optional.of(server + " keeps an entry in the intent");
         }
         return UNFINISHED_WORK_TAGS.stream()
-                // This tag means nothing on a server without a source.
-                .filter(tag -> server.source().isPresent() || !tag.equals(StatementChecks.RECONNECT_TAG))
                 .filter(sim.tags(server.name())::containsKey)
                 .findFirst()
                 .map(tag -> server + " keeps the tag " + tag);
@@ -162,7 +174,12 @@ final class WholeCheck {
         return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
                 ? cluster.hasLeftoverSemiSync()
                         || checked.servers().stream().anyMatch(server -> server != primary && !follows(server, primary))
-                : checked.blocksWrites() && !checked.canAcknowledge(primary, cluster.replicas());
+                : checked.blocksWrites()
+                        && !checked.canAcknowledge(
+                                primary,
+                                cluster.replicas().stream()
+                                        .filter(replica -> !checked.isTampered(replica))
+                                        .toList());
     }
 
     private boolean hasCriticalFinding() {
