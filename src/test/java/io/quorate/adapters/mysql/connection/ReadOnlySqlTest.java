@@ -33,6 +33,7 @@ class ReadOnlySqlTest {
                 "drop view if exists `_pseudo_gtid_`.`x`",
                 "/*!80000 FLUSH LOGS */",
                 "SELECT 1 INTO OUTFILE 'x'",
+                "SELECT 1 into dumpfile 'x'",
                 "CALL p()",
                 "WITH t AS (SELECT 1) DELETE FROM u",
                 "SET SESSION GTID_NEXT = 'x'",
