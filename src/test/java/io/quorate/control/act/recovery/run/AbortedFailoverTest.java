@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failover that cannot continue either undoes its changes or stays unfinished, to be resumed later. */
-class FailoverUndoTest {
+class AbortedFailoverTest {
 
     private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
@@ -67,7 +67,7 @@ class FailoverUndoTest {
     @Test
     void theFailoverIsUndoneAfterAnInternalErrorBeforeThePromotion() {
         useUnwritablePrimary();
-        incident.hookPointActions.put(HookPoint.FENCING, FailoverUndoTest::throwInternalError);
+        incident.hookPointActions.put(HookPoint.FENCING, AbortedFailoverTest::throwInternalError);
 
         assertThat(result(incident.recover()).isSuccessful()).isFalse();
 
@@ -78,7 +78,7 @@ class FailoverUndoTest {
 
     @Test
     void anInternalErrorAfterThePromotionLeavesTheFailoverToBeResumed() {
-        server("db2").beforeCall("readBinlogEnd", FailoverUndoTest::throwInternalError);
+        server("db2").beforeCall("readBinlogEnd", AbortedFailoverTest::throwInternalError);
 
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
 

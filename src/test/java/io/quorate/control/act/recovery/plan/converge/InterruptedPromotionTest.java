@@ -1,0 +1,114 @@
+package io.quorate.control.act.recovery.plan.converge;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion.Verdict;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.Topologies;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** db2 was to replace db1. The recovery had stopped db3, but not db4. */
+class InterruptedPromotionTest {
+
+    private static final boolean PUBLISHED = true;
+    private static final boolean RESTARTED = true;
+
+    /** @param servers topologies that are separated by "/", with ";" for a line break */
+    private static InterruptedPromotion promotion(
+            RecoveryKind kind, String servers, boolean isPublished, boolean hasRestarted) {
+        List<Instance> reachable = Stream.of(servers.split("/"))
+                .flatMap(text -> Topologies.parse(text.strip().replace(";", "\n")).members().stream())
+                .filter(Member::isLastCheckValid)
+                .flatMap(member -> member.instance().stream())
+                .toList();
+        return new InterruptedPromotion(
+                recovery(kind),
+                Topologies.parse("db1 primary\n+ db2\n  + db4\n+ db3"),
+                reachable.stream()
+                        .filter(server -> server.key().equals(key("db2")))
+                        .findFirst(),
+                () -> reachable.stream()
+                        .filter(server -> !server.key().equals(key("db2")))
+                        .toList(),
+                isPublished,
+                hasRestarted);
+    }
+
+    private static RecoveryRecord recovery(RecoveryKind kind) {
+        FailureSummary failure = new FailureSummary(
+                key("db1"), "DeadMaster", "", List.of(), "db1", "db1", "", true, false, List.of(), "");
+        return new RecoveryRecord(
+                1,
+                "uid",
+                kind,
+                failure,
+                "node1",
+                1,
+                1,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new RecoveryIntent(List.of(key("db2"), key("db3")), Optional.of(key("db2")))),
+                false);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            NOT_PROMOTED | db1 primary refused;+ db2 stopped;+ db3 stopped
+            NOT_PROMOTED | db1 primary refused;+ db3 stopped;  + db2
+            PROMOTED     | db1 primary refused;+ db3 stopped / db2 primary read-only
+            PROMOTED     | db2 primary refused;+ db3
+            UNKNOWN      | db1 primary refused;+ db2 refused;+ db3 stopped
+            UNKNOWN      | db1 primary refused;+ db2 refused;  + db4
+            """)
+    void aFailoverHasPromotedItsCandidateOnceThatHasLeftItsSource(Verdict expected, String servers) {
+        assertThat(promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, !RESTARTED)
+                        .verdict())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            NOT_PROMOTED | false | false | db1 primary read-only;+ db2;  + db3
+            NOT_PROMOTED | true  | false | db1 primary;+ db2
+            PROMOTED     | false | false | db1 primary read-only;+ db2 writable
+            PROMOTED     | true  | false | db1 primary read-only;+ db2 refused
+            PROMOTED     | false | false | db2 primary refused;+ db1
+            PROMOTED     | false | true  | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
+            NOT_PROMOTED | false | false | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
+            UNKNOWN      | false | false | db1 primary read-only;+ db2 refused;  + db3
+            """)
+    void aTakeoverHasPromotedItsTargetOnceThatWasWritable(
+            Verdict expected, boolean isPublished, boolean hasRestarted, String servers) {
+        assertThat(promotion(RecoveryKind.TAKEOVER, servers, isPublished, hasRestarted)
+                        .verdict())
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | true  | db2 primary read-only gtid=1-5 / db1 primary read-only gtid=1-6
+            true  | true  | db2 primary read-only gtid=1-5 / db1 primary refused;+ db3 stopped gtid=1-6
+            false | true  | db2 primary read-only gtid=1-6 / db1 primary refused;+ db3 stopped gtid=1-6
+            false | false | db2 primary read-only gtid=1-5 / db1 primary read-only gtid=1-6
+            """)
+    void anotherServerShowsWhatARestartHasLost(boolean isLoss, boolean hasRestarted, String servers) {
+        assertThat(promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, hasRestarted)
+                        .restartLoss()
+                        .isPresent())
+                .isEqualTo(isLoss);
+    }
+}
