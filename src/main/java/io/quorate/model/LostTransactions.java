@@ -147,14 +147,37 @@ public final class LostTransactions {
                 .flatMap(server -> successor
                         .gtid()
                         .executed()
-                        .flatMap(successorExecuted -> missingAtStart(server, successorExecuted))
-                        .flatMap(lost -> reusedGtids(server, lost)));
+                        .flatMap(successorExecuted -> missingAtStart(server, successorExecuted)
+                                .flatMap(lost -> reusedGtids(server, lost))
+                                .or(() -> reusedInRestartedDomains(server, successorExecuted))));
         return reusedGtidsFromTag(formerPrimary)
                 .map(tagged -> withLaterReuse(tagged, formerPrimary, successor))
                 .map(known -> observedGtids
                         .map(observed -> observed.getClass() == known.getClass() ? known.union(observed) : observed)
                         .orElse(known))
                 .or(() -> observedGtids);
+    }
+
+    /**
+     * A MariaDB server that has lost or reset all of a domain's binary log numbers its next transactions from the start. Its
+     * binlog state, unlike its position, holds nothing that came with a restored backup.
+     */
+    private static Optional<GtidSet> reusedInRestartedDomains(Instance formerPrimary, GtidSet ofSuccessor) {
+        GtidState gtids = formerPrimary.gtid();
+        if (gtids.binlogStart().map(BinlogStart::previousGtids).orElse(null) instanceof MariaDbGtidSet atStart
+                && gtids.binlogState().orElse(null) instanceof MariaDbGtidSet logged
+                && ofSuccessor instanceof MariaDbGtidSet replicated) {
+            GtidSet reused = MariaDbGtidSet.of(logged.lastGtids().stream()
+                    .filter(gtid -> gtid.server() == formerPrimary.serverId()
+                            && atStart.last(gtid.domain()).isEmpty()
+                            && replicated
+                                    .last(gtid.domain())
+                                    .filter(last -> last.sequence() >= gtid.sequence())
+                                    .isPresent())
+                    .toList());
+            return Optional.of(reused).filter(set -> !set.isEmpty());
+        }
+        return Optional.empty();
     }
 
     /**

@@ -32,4 +32,23 @@ class LostTransactionsTest {
                         Optional.empty()))
                 .contains(GtidSet.parse(UUID + ":" + reused));
     }
+
+    /** The former primary had nothing of domain 0 at its restart. A restored backup leaves its binlog state empty. */
+    @ParameterizedTest
+    @CsvSource({"0-1-2, 0-1-2, true", "0-1-8, 1-1-3, false", "0-2-2, 0-2-2, false"})
+    void aMariaDbPrimaryThatLostAWholeDomainHasReusedItsGtids(String position, String logged, boolean isReused) {
+        Topology servers = Topologies.parse("""
+                db1 mariadb server-id=1 uptime=5s gtid=%s binlog-state=%s started-with=1-1-3
+                db2 mariadb server-id=2 gtid=0-2-20,1-1-3
+                """.formatted(position, logged));
+
+        assertThat(LostTransactions.gtidsReusedByFormerPrimary(
+                                servers.member(key("db1")).orElseThrow(),
+                                servers.member(key("db2"))
+                                        .flatMap(Member::instance)
+                                        .orElseThrow(),
+                                Optional.of(Topologies.NOW.minusSeconds(60)))
+                        .isPresent())
+                .isEqualTo(isReused);
+    }
 }
