@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
@@ -77,7 +78,8 @@ final class HarmCheck {
         // Quorate cannot let commits continue on a primary that it cannot reach.
         boolean mustWait = checked.blocksWrites()
                 || (cluster.isOrWasLossless() && primaryOutage.isPresent())
-                || checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
+                || checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
+                || (cluster.primary().isWritable() && hasLostAcknowledgerSinceFailover());
         return mustWait
                 && (primaryOutage
                                 .filter(period -> period.outage.affectsReplicas())
@@ -105,7 +107,7 @@ final class HarmCheck {
     }
 
     /**
-     * A primary must stay read-only after a failed failover or takeover while it or the candidate cannot be reached.
+     * A primary must stay read-only after a failed failover or takeover while it or the candidate cannot be reached, or if it has lost transactions.
      * An undo that had to wait for a server also waits for an operator's restraints.
      */
     private boolean isUndoWaitingForServer() {
@@ -130,7 +132,9 @@ final class HarmCheck {
                         || sim.state().recoveries().areRecoveriesDisabled())
                 .isPresent();
         return recovery.intent().isPresent()
-                && (isCandidateInDoubt || faults.ongoingOutage(primary).isPresent());
+                && (isCandidateInDoubt
+                        || faults.ongoingOutage(primary).isPresent()
+                        || (faults.hasLostData(primary) && hasCriticalFinding()));
     }
 
     /** The leader lifts an isolation fence only outside maintenance, and once a replica in another data center answers. */
@@ -153,6 +157,26 @@ final class HarmCheck {
                 && (cluster.hasLeftoverSemiSync()
                         || ((cluster.operator().hasMaintenance() || isExactSemiSyncSuspended())
                                 && hasCriticalFinding()));
+    }
+
+    /** Quorate does not turn unmanaged semi-sync off when a replica that a failover has counted on fails or is stopped. */
+    private boolean hasLostAcknowledgerSinceFailover() {
+        long promotedNanos = checked.recoveries().stream()
+                .filter(recovery -> recovery.successor()
+                        .equals(Optional.of(cluster.primary().key())))
+                .mapToLong(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()))
+                .max()
+                .orElse(Long.MAX_VALUE);
+        boolean hasFailed = checked.servers().stream()
+                .flatMap(server -> faults.ongoingOutage(server).stream())
+                .anyMatch(period -> period.startNanos >= promotedNanos);
+        boolean wasStopped = faults.replicaFaults().stream()
+                .anyMatch(fault -> checked.contains(fault.replica())
+                        && faults.wasStopped(fault.replica())
+                        && fault.nanos() >= promotedNanos);
+        return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                && (hasFailed || wasStopped)
+                && hasCriticalFinding();
     }
 
     /** {@code semiSync=exact} works through a recovery, and a downtime of the primary stops every recovery. */

@@ -10,11 +10,14 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.PendingRestart;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -190,6 +193,136 @@ class LeftoverChangesTest {
             sim.sleep(SEVERAL_PROBES);
             script.awaitCluster("db2", "db3");
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aForcedFailoverIsCompletedWhenItsCandidateReturnsWithWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            script.start();
+            Write write = loseCandidateWithAWrite(script);
+            sim.faults().stopReplica("db4", ReplicationThreads.BOTH);
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+            assertThat(sim.server("db4").isReplicating()).isFalse();
+        });
+    }
+
+    @Test
+    void aFailoverIsNotCompletedOnceAnOperatorHasEndedItsUndo() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            loseCandidateWithAWrite(script);
+            sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), PendingUndo.TAG));
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers()).allMatch(SimServer::isReadOnly);
+        });
+    }
+
+    /** The next leader cannot reach db2, and the operator has allowed no other successor. */
+    private static Write loseCandidateWithAWrite(RoleChangeScript script) {
+        Simulation sim = script.sim();
+        sim.faults()
+                .beforeStatement(
+                        on("db2", Kind.MAKE_WRITABLE),
+                        () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+        var unused = sim.forceFailover("db1", Optional.of("db2"));
+        sim.await("db2 to be writable", sim.server("db2")::isWritable);
+        Write write = script.commit("db2");
+        sim.faults().beginOutage("db2", Outage.ISOLATE);
+        assertThat(sim.awaitRecovery().successor()).isEmpty();
+        return write;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryThatRestartsWritableBelowItsAttachedTargetIsNotThePrimaryAgain(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            loseBothServersOfATakeover(sim);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+            assertThat(sim.server("db2").source()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTargetThatFailsWhileAttachedRejoinsBelowItsSuccessor(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            loseBothServersOfATakeover(sim);
+            script.awaitCluster("db3");
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db3", "db1", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTakeoverIsNotRolledBackIfAReplicaHoldsAWriteThatItsTargetHasLost(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            Write write = script.commit("db2");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+
+            script.restart("db2", /* isWritable= */ false, 1);
+            sim.awaitRecovery();
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers()).allMatch(SimServer::isReadOnly);
+            sim.await(sim.forceFailover("db2", Optional.empty()));
+            sim.await(
+                    "the write on a primary",
+                    () -> sim.servers().stream().anyMatch(server -> server.isWritable() && server.hasRowOf(write)));
+        });
+    }
+
+    /** Leaves db1 and db2 down, each with the other as its source. */
+    private static void loseBothServersOfATakeover(Simulation sim) {
+        sim.faults()
+                .beforeStatement(
+                        statement -> sim.server("db2").isWritable()
+                                && statement.server().name().equals("db2"),
+                        () -> sim.faults().kill("db2"));
+        sim.faults()
+                .beforeStatement(
+                        on("db1", Kind.START_REPLICATION), () -> sim.faults().kill("db1"));
+        var unused = sim.takeOver("db1", Optional.of("db2"));
+        sim.awaitRecovery();
     }
 
     /** The steps are the freeze, the statement that stops the replica, and the change of its source. */

@@ -5,7 +5,9 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,10 +35,16 @@ final class ObservedRun {
         SimServer firstPrimary = servers.get(0);
         int plannedCount = 1 + cluster.plan().directReplicas() + cluster.plan().indirectReplicas();
         List<SimServer> plannedServers = servers.subList(0, plannedCount);
+        Map<SimServer, List<OutagePeriod>> replayed = new HashMap<>();
         for (SimServer server : servers) {
             for (OutagePeriod period : real.faults().outages(server)) {
                 SimServer target =
                         server == period.primary ? firstPrimary : server == firstPrimary ? period.primary : server;
+                List<OutagePeriod> ofTarget = replayed.computeIfAbsent(target, unused -> new ArrayList<>());
+                if (ofTarget.stream().anyMatch(other -> hidesDataLoss(period, other) || hidesDataLoss(other, period))) {
+                    return false;
+                }
+                ofTarget.add(period);
                 if (plannedServers.contains(target)) {
                     addOutage(actions, period, target.name());
                 }
@@ -65,6 +73,13 @@ final class ObservedRun {
         real.traceSetup(
                 "with Quorate only observing, " + cluster.name() + (canCommit.get() ? " can" : " cannot") + " commit");
         return canCommit.get();
+    }
+
+    /** Faults of two servers can hit the same one in the replay. The later then ends the earlier, which loses nothing. */
+    private static boolean hidesDataLoss(OutagePeriod later, OutagePeriod earlier) {
+        return earlier.lostTransactions > 0
+                && later.startNanos >= earlier.startNanos
+                && later.startNanos < earlier.endNanos;
     }
 
     private static void addOutage(List<Action> actions, OutagePeriod period, String host) {

@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -83,7 +84,10 @@ final class StatementChecks implements SimRaft.Listener {
         boolean hasReconnectTag =
                 ReconnectIntent.of(simulation.state(), nodeAndServer.server()).isPresent();
         if (statement.kind() == Kind.STOP_REPLICATION
-                && (activeReconnects.contains(nodeAndServer) || (hasReconnectTag && !isReplicaOfFailedServer))) {
+                && (activeReconnects.contains(nodeAndServer)
+                        || (hasReconnectTag
+                                && (!isReplicaOfFailedServer
+                                        || statement.claim().kind() == WriteClaim.Kind.RECONNECT)))) {
             stoppedForReconnect.add(nodeAndServer);
         }
         if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer) && !isIsolationFence(statement)) {

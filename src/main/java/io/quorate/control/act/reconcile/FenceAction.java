@@ -215,7 +215,8 @@ final class FenceAction {
     }
 
     private boolean isPrimaryAgain() {
-        return evidence.isPrimaryAgain(policy().promotion().appliesMySqlPromotion());
+        return evidence.isPrimaryAgain(
+                services.log().state(), policy().promotion().appliesMySqlPromotion());
     }
 
     private RecoveryPolicy policy() {

@@ -118,8 +118,8 @@ final class RepairActions {
                     .attempt(attempt);
         } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
             new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
-        } else if (repair instanceof ServerRepair.ResumeTakeover resume) {
-            resumeRecovery.accept(resume.takeover());
+        } else if (repair instanceof ServerRepair.ResumeRecovery resume) {
+            resumeRecovery.accept(resume.recovery());
             return resume.retryDelay();
         } else if (repair instanceof ServerRepair.FinishUndo finish) {
             RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());

@@ -1,8 +1,10 @@
 package io.quorate.control.act.reconcile.plan;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Role;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -39,9 +41,15 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
      *     if the servers are co-primaries, the successor keeps its old channel to this server. That channel alone then
      *     does not prove that an operator has acted
      */
-    public boolean isPrimaryAgain(boolean failoverResetsReplication) {
+    public boolean isPrimaryAgain(ReplicatedState state, boolean failoverResetsReplication) {
         if (status.primary().equals(status.key())) {
             return true;
+        }
+        // The target of an unfinished takeover still has this server as its source. The convergence tells that from a
+        // change by hand.
+        if (ServerFacts.tag(state, status.primary(), ReservedTags.REPLACED_SOURCE_TAG)
+                .isPresent()) {
+            return false;
         }
         boolean successorKeepsChannel = !failoverResetsReplication || status.role() == Role.CO_PRIMARY;
         return serverLookup

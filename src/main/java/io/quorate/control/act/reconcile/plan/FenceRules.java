@@ -7,7 +7,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
@@ -172,17 +171,10 @@ public final class FenceRules {
         return status.state() != State.REPLACING
                         && !isRecoveryRunning()
                         && !isPrimaryLastProbedBeforeFailover()
-                        && !isPrimaryStillAttached()
                         && evidence.isPrimaryAgain(
-                                facts.policy(status).promotion().appliesMySqlPromotion())
+                                facts.state(), facts.policy(status).promotion().appliesMySqlPromotion())
                 ? Optional.of(new ServerRepair.ReleasePrimary(status))
                 : Optional.empty();
-    }
-
-    /** The target of an unfinished takeover still has this server as its source. The convergence tells that from a change by hand. */
-    private boolean isPrimaryStillAttached() {
-        return ServerFacts.tag(facts.state(), status.primary(), ReservedTags.REPLACED_SOURCE_TAG)
-                .isPresent();
     }
 
     /** Such a probe still shows the successor as a replica of this server. */

@@ -72,8 +72,9 @@ final class RejoinRules {
         InstanceKey failedPrimary = recovery.failure().key();
         Optional<InstanceKey> source =
                 server.channel().filter(ReplicationChannel::isReplicating).map(ReplicationChannel::source);
-        boolean replicatesFromFailedPrimary =
-                source.filter(failedPrimary::equals).isPresent();
+        boolean replicatesFromFailedPrimary = source.filter(
+                        key -> key.equals(failedPrimary) || isRingOfFormerPrimaries(facts, status, key))
+                .isPresent();
         if (source.isPresent() && !replicatesFromFailedPrimary) {
             // The server already replicates from another source. FenceRules records the rejoin.
             return Optional.empty();
@@ -89,6 +90,17 @@ final class RejoinRules {
         }
         return Optional.of(new ServerRepair.RejoinServer(
                 status, replicatesFromFailedPrimary, recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod())));
+    }
+
+    /** Both servers of a takeover can fail before its target has left the old primary. They return as each other's source. */
+    private static boolean isRingOfFormerPrimaries(ServerFacts facts, ServerStatus status, InstanceKey source) {
+        return status.role() == ServerStatus.Role.PRIMARY
+                && status.isFenced()
+                && facts.statuses()
+                        .of(source)
+                        .filter(ServerStatus::isLeftBehind)
+                        .isPresent()
+                && facts.reachableInstance(source).flatMap(Instance::upstream).equals(Optional.of(status.key()));
     }
 
     /** A former primary that was restored with all its recorded transactions may be attached, though never erased. */

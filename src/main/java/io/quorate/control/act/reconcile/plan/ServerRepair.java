@@ -74,7 +74,7 @@ public sealed interface ServerRepair {
     /**
      * Attaches a former primary or lost replica to the current primary once the server is reachable again.
      *
-     * @param replicatesFromFailedPrimary whether it is a lost replica that has reconnected to the failed primary
+     * @param replicatesFromFailedPrimary whether it has reconnected to a primary that was replaced, and must be stopped first
      * @param deadline no clone starts after this time
      */
     record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
@@ -104,8 +104,8 @@ public sealed interface ServerRepair {
      */
     record AfterGracePeriod(String subject, Duration period, ServerRepair repair) implements ServerRepair {}
 
-    /** Completes or rolls back a takeover that ended while one of its two servers did not answer. */
-    record ResumeTakeover(RecoveryRecord takeover, Duration retryDelay) implements ServerRepair {}
+    /** Completes or rolls back a takeover, or completes a failover, that ended while one of its servers did not answer. */
+    record ResumeRecovery(RecoveryRecord recovery, Duration retryDelay) implements ServerRepair {}
 
     /** Records a finished undo in the timeline, and removes its tag. */
     record FinishUndo(InstanceKey server, String message) implements ServerRepair {}

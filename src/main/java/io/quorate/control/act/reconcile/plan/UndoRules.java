@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Carries out a primary's {@link PendingUndo} once the servers answer again: restores its writes, or resumes a takeover. */
+/** Carries out a primary's {@link PendingUndo} once the servers answer again: restores its writes, or resumes the recovery. */
 final class UndoRules {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -28,7 +28,7 @@ final class UndoRules {
     /** A server that resumes can answer a probe before it runs the statement that the recovery gave up on. */
     private static final Duration LATE_STATEMENT_PERIOD = Duration.ofSeconds(2);
 
-    /** Limited, because each resumption of a takeover runs hooks. */
+    /** Limited, because each resumption runs hooks. */
     private static final int MAX_RESUMPTIONS = 3;
 
     private final ServerFacts facts;
@@ -125,13 +125,28 @@ final class UndoRules {
             // Unlike a failover, a takeover has also moved replicas and scheduled events, and its target may be in use.
             return planner.checkResumption(planner.candidates().get(0), planContext)
                             .isEmpty()
-                    ? Optional.of(new ServerRepair.ResumeTakeover(promotions.get(0), RETRY_DELAY))
+                    ? Optional.of(new ServerRepair.ResumeRecovery(promotions.get(0), RETRY_DELAY))
                     : Optional.empty();
         }
         return planner.plan(planContext)
                 .fold(
                         ready -> Optional.of(run(new RestoreWrites(planner), "Made " + primary + " writable again")),
-                        refusal -> Optional.empty());
+                        refusal -> completeFailover(planner, promotions, planContext));
+    }
+
+    /** A candidate that has taken writes rules out the undo. The fence shows that no operator has decided about it. */
+    private Optional<ServerRepair> completeFailover(
+            ReadOnlyUndo planner, List<RecoveryRecord> promotions, PlanContext planContext) {
+        boolean mayComplete = !promotions.isEmpty()
+                && promotions.stream().noneMatch(RecoveryRecord::isPlanned)
+                && attempts.stream().filter(attempt -> !attempt.wasAbandoned()).count() <= MAX_RESUMPTIONS
+                && planner.candidates().size() == 1
+                && facts.statuses().isFenced(planner.candidates().get(0))
+                && planner.checkCompletion(planner.candidates().get(0), planContext)
+                        .isEmpty();
+        return mayComplete
+                ? Optional.of(new ServerRepair.ResumeRecovery(promotions.get(promotions.size() - 1), RETRY_DELAY))
+                : Optional.empty();
     }
 
     private ServerRepair run(Operation operation, String result) {

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
@@ -92,10 +93,7 @@ public record PausedWrites(RecoveryContext context) {
         }
         Topology servers =
                 context.refresh(knownTopology, planner.scope(knownTopology).serversToProbe(), PROBE_TIMEOUT);
-        PlanContext planContext = new PlanContext(
-                servers,
-                context.policy().otherFailures().operationPolicy(),
-                context.tasks().instant());
+        PlanContext planContext = planContext(servers);
         if (planContext
                 .requireReachable(primary())
                 .value()
@@ -108,6 +106,23 @@ public record PausedWrites(RecoveryContext context) {
                         ready -> restore(ready.plan(), planner.requirements(servers), context.guard(), Duration.ZERO),
                         refusal -> left(" was not made writable again: " + refusal.reason() + ". "
                                 + ReadOnlyUndo.describeWait(primary()))));
+    }
+
+    /** Why a failover that has ended may not be completed now. No claim has protected its servers meanwhile. */
+    public Optional<String> obstacleToCompletion(Topology knownTopology, InstanceKey candidate) {
+        return readOnlyUndo()
+                .map(undo -> undo.checkCompletion(
+                                candidate,
+                                planContext(context.refreshWith(knownTopology, undo.namedServers(), PROBE_TIMEOUT)))
+                        .map(Refusal::reason))
+                .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
+    }
+
+    private PlanContext planContext(Topology servers) {
+        return new PlanContext(
+                servers,
+                context.policy().otherFailures().operationPolicy(),
+                context.tasks().instant());
     }
 
     private Result left(String reason) {

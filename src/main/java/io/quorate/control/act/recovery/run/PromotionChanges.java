@@ -81,6 +81,9 @@ public final class PromotionChanges {
         if (tags != null && PendingUndo.inTags(tags).isPresent()) {
             changes.add(new MetadataChange.DeleteTag(formerPrimary, PendingUndo.TAG));
         }
+        if (tags != null && tags.containsKey(ReservedTags.REPLACED_SOURCE_TAG)) {
+            changes.add(new MetadataChange.DeleteTag(formerPrimary, ReservedTags.REPLACED_SOURCE_TAG));
+        }
         String domain = request.failure().clusterDomain();
         if (!domain.isEmpty()) {
             changes.add(new PutHostAttribute(

@@ -133,6 +133,35 @@ public record ReadOnlyUndo(
                 .refusal();
     }
 
+    /**
+     * Why a failover that has ended may not be completed now. It may be if its candidate has all of the primary's transactions
+     * and further ones, neither server has restarted or takes writes, and no third server has left the topology.
+     */
+    public Optional<Refusal> checkCompletion(InstanceKey candidate, PlanContext planContext) {
+        return requireUnchangedPrimary(planContext)
+                .check(ReadOnlyUndo::checkTakesNoWrites)
+                .check(server -> planContext
+                        .requireReachable(candidate)
+                        .check(successor -> refuseUnless(
+                                !successor.isReplica()
+                                        && otherRoots(planContext).allMatch(candidate::equals),
+                                "the roles of the servers have changed since the failover"))
+                        .check(ReadOnlyUndo::checkTakesNoWrites)
+                        .check(successor -> checkNotRestarted(candidate, planContext))
+                        .check(successor -> checkHasAllOf(successor, server))
+                        .check(successor -> refuseUnless(
+                                !hasAll(server, successor.gtid().executed()), candidate + " has taken no writes"))
+                        .refusal())
+                .refusal();
+    }
+
+    private static Optional<Refusal> checkTakesNoWrites(Instance server) {
+        // A commit that waits for semi-sync is not among the executed GTIDs yet.
+        return refuseUnless(server.isReadOnly(), server.key() + " is writable")
+                .or(() -> refuseUnless(
+                        server.semiSync().waitingCommits() == 0, server.key() + " has unfinished commits"));
+    }
+
     /** A former replica that has no source may have been promoted by an operator, even if it is read-only now. */
     private Stream<InstanceKey> otherRoots(PlanContext planContext) {
         return planContext.topology().roots().stream()
@@ -160,10 +189,7 @@ public record ReadOnlyUndo(
     private static Optional<Refusal> checkUnused(InstanceKey candidate, Instance primary, PlanContext planContext) {
         return planContext
                 .requireReachable(candidate)
-                .check(server -> refuseUnless(server.isReadOnly(), candidate + " is writable"))
-                // A commit that waits for semi-sync is not among the executed GTIDs yet.
-                .check(server ->
-                        refuseUnless(server.semiSync().waitingCommits() == 0, candidate + " has unfinished commits"))
+                .check(ReadOnlyUndo::checkTakesNoWrites)
                 .check(server -> checkHasAllOf(primary, server))
                 .check(server -> planContext.replicasOf(candidate).stream()
                         .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.plan.converge;
 import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -79,7 +80,9 @@ public record InterruptedPromotion(
         return isPublished
                 || probe.filter(server -> !server.isReplica()).isPresent()
                 || oldPrimary
-                        .filter(server -> followsCandidate(server) || isCandidateAheadOf(server))
+                        .filter(server -> followsCandidate(server)
+                                || isCandidateAheadOf(server)
+                                || isCandidatesReplicaAheadOf(server))
                         .isPresent();
     }
 
@@ -88,6 +91,22 @@ public record InterruptedPromotion(
         GtidSet before = oldPrimary.gtid().executed().orElse(null);
         GtidSet after = probe.flatMap(server -> server.gtid().executed()).orElse(null);
         return hasRestarted && before != null && after != null && after.contains(before) && !before.contains(after);
+    }
+
+    /** The candidate's replicas may hold writes that the candidate has lost in its restart. */
+    private boolean isCandidatesReplicaAheadOf(Instance oldPrimary) {
+        GtidSet before = oldPrimary.gtid().executed().orElse(null);
+        Instance server = probe.orElse(null);
+        return hasRestarted
+                && before != null
+                && server != null
+                && others.get().stream()
+                        .filter(this::followsCandidate)
+                        .flatMap(replica -> LostTransactions.receivedGtids(replica).stream())
+                        .map(received ->
+                                UnreplicatedTransactions.writtenBy(received, server.serverUuid(), server.serverId()))
+                        .anyMatch(written -> !written.isEmpty()
+                                && !UnreplicatedTransactions.of(written, before).isEmpty());
     }
 
     /** Why a promoted candidate that has restarted must not take writes; empty if no other server shows a loss. */

@@ -8,6 +8,7 @@ import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.IntentWriter;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
@@ -53,6 +54,23 @@ final class EarlierCandidates {
         this.planner = planner;
         this.state = state;
         this.intent = context.intent();
+    }
+
+    /** Why this recovery must not complete a failover that has ended. Empty for any other recovery. */
+    Optional<String> obstacleAfterEnd() {
+        return context.request()
+                .inheritedIntent()
+                .filter(recorded -> hasPredecessorEnded())
+                .flatMap(RecoveryIntent::successor)
+                .flatMap(candidate ->
+                        new PausedWrites(context).obstacleToCompletion(state.failure.topology(), candidate));
+    }
+
+    private boolean hasPredecessorEnded() {
+        return context.request()
+                .predecessor()
+                .filter(recovery -> !recovery.isRunning())
+                .isPresent();
     }
 
     /** The interrupted attempt's candidate, if no other server may be promoted any more. */
@@ -127,7 +145,7 @@ final class EarlierCandidates {
         for (Instance other : probeOthers(key)) {
             unreachable.remove(other.key());
             if (moved.contains(other.key())) {
-                other.channel().ifPresent(channel -> intent.add(other, threadsOf(other, channel)));
+                other.channel().ifPresent(channel -> addToIntent(other, channel));
             }
             if (other.isReplica() && willReplicateFrom(key, other)) {
                 replicas.add(other);
@@ -143,6 +161,16 @@ final class EarlierCandidates {
         candidate.executedGtids = successor.gtid().executed();
         candidate.keepsChannel = !successor.isReplica() && !successor.channels().isEmpty();
         return candidate;
+    }
+
+    private void addToIntent(Instance replica, ReplicationChannel channel) {
+        intent.add(replica, threadsOf(replica, channel));
+        if (hasPredecessorEnded()
+                && intent.earlier().server(replica.key()).isEmpty()
+                && channel.isStoppedByOperator()) {
+            // The ended failover had started this replica again.
+            intent.update(replica.key(), entry -> entry.withThreads(ServerIntent.Threads.startedIn(channel)));
+        }
     }
 
     private ServerIntent.Threads threadsOf(Instance replica, ReplicationChannel channel) {

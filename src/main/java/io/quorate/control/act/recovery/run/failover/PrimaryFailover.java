@@ -118,6 +118,10 @@ public final class PrimaryFailover implements Procedure {
 
     private ProcedureResult failOver() throws FailoverAborted {
         EarlierCandidates earlier = new EarlierCandidates(context, planner, state);
+        Optional<String> obstacle = earlier.obstacleAfterEnd();
+        if (obstacle.isPresent()) {
+            return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
+        }
         ChosenCandidate promoted = earlier.findPromoted().orElse(null);
         if (promoted != null) {
             livePrimary.stopWritesAgain();

@@ -196,7 +196,7 @@ public final class ResumedTakeover implements Procedure {
         Topology servers = probeUntilTargetAnswers();
         keepStoppedIfUnknown(servers, intent);
         TakeoverConvergence convergence = new TakeoverConvergence(context, runner, target(), () -> servers);
-        Verdict verdict = verdict(servers);
+        Verdict verdict = promotion(servers).verdict();
         if (verdict == Verdict.NOT_PROMOTED) {
             return rollBack(servers, convergence);
         }
@@ -212,18 +212,21 @@ public final class ResumedTakeover implements Procedure {
                 runner.interruption());
     }
 
-    private Verdict verdict(Topology servers) {
+    private InterruptedPromotion promotion(Topology servers) {
         return new InterruptedPromotion(
-                        interruptedRecord,
-                        servers,
-                        reachable(servers, target()),
-                        () -> reachable(servers, primary()).stream().toList(),
-                        isRecordedAsPrimary(target()),
-                        servers.member(target())
-                                .filter(member -> Restarts.mayHaveStartedAfter(
-                                        member.observation(), interruptedRecord.startedAt()))
-                                .isPresent())
-                .verdict();
+                interruptedRecord,
+                servers,
+                reachable(servers, target()),
+                () -> servers.members().stream()
+                        .filter(member ->
+                                member.isLastCheckValid() && !member.key().equals(target()))
+                        .flatMap(member -> member.instance().stream())
+                        .toList(),
+                isRecordedAsPrimary(target()),
+                servers.member(target())
+                        .filter(member ->
+                                Restarts.mayHaveStartedAfter(member.observation(), interruptedRecord.startedAt()))
+                        .isPresent());
     }
 
     private ProcedureResult complete(Topology servers, TakeoverConvergence convergence) {
@@ -231,8 +234,9 @@ public final class ResumedTakeover implements Procedure {
         if (target.filter(server -> !server.isReadOnly()).isPresent()) {
             context.record(target() + " is already writable; resuming the remaining steps");
         } else {
+            String remedy = promotion(servers).restartLoss().orElse("run set-writeable on it");
             runner.recordError(target() + " was promoted and stays the primary, but is "
-                    + (target.isPresent() ? "read-only now: run set-writeable on it" : "unreachable now"));
+                    + (target.isPresent() ? "read-only now: " + remedy : "unreachable now"));
         }
         boolean isPublished = context.intent().current().primary().equals(target());
         convergence.publish(
