@@ -231,6 +231,21 @@ class LeftoverChangesTest {
         });
     }
 
+    @Test
+    void aForcedFailoverOfAPrimaryThatHasJustStartedCanBeUndone() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            script.restart("db1", /* isWritable= */ true, 0);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.FAIL);
+
+            sim.await(sim.forceFailover("db1", Optional.empty()));
+
+            script.awaitCluster("db1", "db2");
+        });
+    }
+
     /** The next leader cannot reach db2, and the operator has allowed no other successor. */
     private static Write loseCandidateWithAWrite(RoleChangeScript script) {
         Simulation sim = script.sim();

@@ -32,6 +32,9 @@ final class LivePrimary {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
+    /** Uptimes are imprecise. With a shorter one, an undo could not prove that the primary has not restarted since it was writable. */
+    private static final Duration MIN_UPTIME = Duration.ofSeconds(3);
+
     private final RecoveryContext context;
     private final RecoveryRequest request;
     private final FailoverState state;
@@ -94,6 +97,13 @@ final class LivePrimary {
         Member primary = failure.topology().member(failure.failed()).orElseThrow();
         // An operator may have set the primary read-only just before forcing the failover.
         Optional<Instance> probed = isForced ? context.probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
+        Optional<Duration> uptime =
+                probed.filter(server -> !server.isReadOnly()).map(Instance::uptime);
+        if (uptime.filter(time -> time.compareTo(MIN_UPTIME) < 0).isPresent()) {
+            context.tasks().sleep(MIN_UPTIME.minus(uptime.get()));
+            startedAt = context.tasks().instant();
+            probed = context.probe(primary.key(), PROBE_TIMEOUT);
+        }
         boolean wasWritable = isForced
                 && probed.or(primary::instance)
                         .filter(server -> !server.isReadOnly())
