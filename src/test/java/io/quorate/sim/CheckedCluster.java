@@ -151,7 +151,8 @@ final class CheckedCluster {
     /** If so, no server is left against which roles and rows could be judged. */
     boolean hasTamperedPrimary() {
         return !tamperedHosts.isEmpty()
-                && tamperedHosts.contains(newestPrimary().name());
+                && (tamperedHosts.contains(newestPrimary().name())
+                        || untamperedServers().isEmpty());
     }
 
     /** Whether the server, or one from which it replicates, was tampered with. */

@@ -151,7 +151,8 @@ final class FinalStateChecks {
         if (cluster.servers().stream().noneMatch(server -> simulation.faults().wasImpaired(server, 0))
                 && simulation.faults().nodeFaultCount(0) <= 1
                 && cluster.recoveries().stream().noneMatch(Invariants::isForced)) {
-            return Optional.of("no server failed, but none is writable");
+            return Optional.of(
+                    "no server of " + cluster + " failed, but none of " + reachableServers() + " is writable");
         }
         SimNode leader = simulation.leader().orElseThrow();
         if (nanosSinceLastChange() < QUIET_PERIOD_WITHOUT_PRIMARY_NANOS || !isRefusalRecorded(leader)) {

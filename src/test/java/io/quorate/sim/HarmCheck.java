@@ -87,12 +87,16 @@ final class HarmCheck {
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
     }
 
+    /** A former primary that restarts writable can take writes before any probe sees it. */
     private boolean needsManualRejoin(SimServer server) {
+        boolean hasRestartedWritable = faults.outages(server).stream().anyMatch(period -> period.restartsWritable);
         return sim.state()
                 .recoveries()
                 .serverStatuses()
                 .of(server.key())
-                .filter(status -> status.role() == ServerStatus.Role.REPLICA && status.isLeftBehind())
+                .filter(ServerStatus::isLeftBehind)
+                .filter(status -> status.role() == ServerStatus.Role.REPLICA
+                        || (hasRestartedWritable && status.has(ServerStatus.Flag.REJOIN_REFUSED)))
                 .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED)
                         || checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("never"))
                 .isPresent();

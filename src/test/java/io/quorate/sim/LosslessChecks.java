@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
@@ -74,10 +75,16 @@ final class LosslessChecks implements SimRaft.Listener {
 
     /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
     static boolean wasAcknowledgedByLostReplicas(Simulation sim, CheckedCluster cluster, Write write) {
+        // A replica counts as unreachable until its next probe.
+        long pollNanos = sim.configuration()
+                .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
+                .toNanos();
         return cluster.recoveries().stream()
                 .filter(recovery -> write.receivers().stream()
                         .allMatch(host -> sim.faults()
-                                .hadOutage(sim.server(host), Invariants.toSimulatedNanos(recovery.startedAt()))))
+                                .hadOutage(
+                                        sim.server(host),
+                                        Invariants.toSimulatedNanos(recovery.startedAt()) - pollNanos)))
                 .filter(recovery -> recovery.successor().isPresent()
                         && recovery.failure().key().equals(write.server().key()))
                 .anyMatch(recovery -> write.acknowledgedAtNanos() > Invariants.toSimulatedNanos(recovery.startedAt())

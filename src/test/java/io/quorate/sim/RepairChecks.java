@@ -51,6 +51,7 @@ final class RepairChecks {
                 sim.state().metadata().maintenances().get(statement.server().key());
         return lock != null
                 && lock.owner().equals("RepairReplication")
+                && lock.isActiveAt(sim.clock().instant())
                 && cluster.checked().contains(statement.server())
                 // A fence does not wait for the lock of a repair.
                 && !(statement.server().source().isEmpty()
