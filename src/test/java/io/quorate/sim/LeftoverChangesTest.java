@@ -246,6 +246,25 @@ class LeftoverChangesTest {
         });
     }
 
+    @Test
+    void aResumedFailoverListsAReplicaWhoseThreadFailsAsLost() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db3", Kind.CHANGE_SOURCE), () -> {
+                script.crashLeader();
+                sim.server("db3").setLockWaitTimeouts(100);
+                sim.network().addClient("late").write(sim.server("db2"));
+            });
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
+                    .containsExactly(sim.key("db3"));
+        });
+    }
+
     /** The next leader cannot reach db2, and the operator has allowed no other successor. */
     private static Write loseCandidateWithAWrite(RoleChangeScript script) {
         Simulation sim = script.sim();

@@ -7,6 +7,7 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.converge.Convergence;
 import io.quorate.control.act.recovery.plan.converge.ConvergenceInput;
@@ -71,7 +72,16 @@ public record ConvergenceLoop(
             }
             Optional<ServerStepsReport> failure = executor.apply(run.plan()).abortingFailure();
             if (failure.isPresent()) {
-                return new Wait(failure.get().describeState());
+                // A thread that has stopped with an error shows only in a new probe.
+                boolean hasStarted = failure.get()
+                        .failure()
+                        .filter(step -> step.step() instanceof Step.AwaitReplicating)
+                        .isPresent();
+                return hasStarted
+                                && decide(key, /* wasStarted= */ true, intent)
+                                        instanceof NextAction.NeedsOperator needed
+                        ? needed
+                        : new Wait(failure.get().describeState());
             }
             if (run.isLast()) {
                 return new Done();
