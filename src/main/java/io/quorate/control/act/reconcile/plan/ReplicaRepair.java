@@ -278,10 +278,7 @@ public record ReplicaRepair(
                 .filter(member -> member.isLastCheckValid() && !member.key().equals(primary))
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(server -> retrievedButMissingOn(server, replica).isEmpty());
-        // If no other replica runs, none will ever apply those commits.
-        boolean isAnyRunning =
-                topology.members().stream().anyMatch(member -> member.isLastCheckValid() && member.isReplicating());
-        return isAppliedOnAReplica || !isAnyRunning || !replica.semiSync().replicaEnabled()
+        return isAppliedOnAReplica || !replica.semiSync().replicaEnabled()
                 ? Optional.empty()
                 : waitBecause("starting it would discard relay logs with acknowledged commits that no replica has"
                         + " applied");
