@@ -242,6 +242,29 @@ class ErasureTest {
         });
     }
 
+    @Test
+    void aCopyOfAPrimaryThatReusedGtidsIsMarkedIfAnotherReplicaIsPromotedMeanwhile() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofMinutes(5));
+            sim.sleep(Duration.ofSeconds(20));
+            sim.faults().stopReplica("db2");
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 200);
+            sim.await("the reuse", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.sleep(Duration.ofSeconds(5));
+            sim.faults().runAfter(COPY_TIME.plusMillis(100), () -> sim.faults().kill("db1"));
+
+            operator.rebuild("db2", "db1", Consent.ERASE);
+            sim.await(sim.forceFailover("db1", Optional.of("db3")));
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.server("db3").isWritable()).isTrue();
+            assertThat(SimCloning.erasures(sim.server("db2"))).isOne();
+            assertThat(sim.tags("db2")).containsKey(ReplicationGap.TAG);
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"MYSQL,false,true", "MARIADB,false,true", "MARIADB,true,true", "MARIADB,true,false"})
     void noServerIsErasedForAnotherServerAtItsSourcesAddress(Flavor flavor, boolean keepsServerId, boolean isResumed) {

@@ -1,11 +1,9 @@
 package io.quorate.sim;
 
-import static io.quorate.sim.RoleChangeScript.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sim.server.Flavor;
-import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -51,28 +49,6 @@ class ExpectedFailuresTest {
                     .isFalse();
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(5)))
                     .isTrue();
-        });
-    }
-
-    @Test
-    void aPrimaryThatRestartsWritableDuringAFailedFailoverStillStaysReadOnly() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2");
-            script.start();
-            sim.faults()
-                    .beforeStatement(
-                            on("db2", Kind.RESET_REPLICATION),
-                            () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
-            sim.faults()
-                    .beforeStatement(
-                            on("db1", Kind.SET_READ_ONLY), () -> script.restart("db2", /* isWritable= */ false, 1));
-
-            sim.faults().kill("db1");
-
-            assertThat(sim.awaitRecovery().successor()).isEmpty();
-            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofMinutes(1)))
-                    .isFalse();
         });
     }
 

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +268,46 @@ class FailedRoleChangeTest {
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             assertThat(sim.server("db1").isWritable()).isTrue();
             assertWholeCluster(sim, setup, "db1");
+        });
+    }
+
+    /** db1 restarts just as db2 is promoted, and db2 then loses a transaction. */
+    private static void restartDuringPromotion(Simulation sim, boolean isWritable, int lostTransactions) {
+        sim.sleep(SEVERAL_PROBES);
+        sim.faults()
+                .beforeStatement(
+                        on("db2", Kind.RESET_REPLICATION),
+                        () -> sim.faults().restart("db1", isWritable, lostTransactions));
+        sim.faults()
+                .beforeStatement(
+                        on("db1", Kind.SET_READ_ONLY),
+                        () -> new RoleChangeScript(sim).restart("db2", /* isWritable= */ false, 1));
+        sim.faults().kill("db1");
+        assertThat(sim.awaitRecovery().successor()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Setup.class)
+    void aPrimaryThatRestartedWritableIsRestoredWithItsSemiSync(Setup setup) {
+        Simulation.run(sim -> {
+            start(sim, setup);
+
+            restartDuringPromotion(sim, /* isWritable= */ true, 0);
+
+            assertThat(sim.server("db1").isWritable()).isTrue();
+            assertWholeCluster(sim, setup, "db1");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,0", "true,1"})
+    void aPrimaryThatRestartedReadOnlyOrLostATransactionIsNotRestored(boolean isWritable, int lostTransactions) {
+        Simulation.run(sim -> {
+            start(sim, Setup.ASYNCHRONOUS);
+
+            restartDuringPromotion(sim, isWritable, lostTransactions);
+
+            assertStaysReadOnly(sim);
         });
     }
 

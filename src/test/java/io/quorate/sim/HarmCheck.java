@@ -50,6 +50,7 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
+                && !isStoppedAcknowledgerUnreachable()
                 && !checked.hasTampering()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
             if (waitedNanos > sim.invariants().settleTimeoutNanos()) {
@@ -150,6 +151,21 @@ final class HarmCheck {
                                 .filter(server -> !server.dataCenter().equals(primary.dataCenter()))
                                 .allMatch(server -> faults.ongoingOutage(server).isPresent()
                                         || server.source().isEmpty()));
+    }
+
+    /** Quorate has lost contact with a replica between stopping and starting it, and may not choose another acknowledger. */
+    private boolean isStoppedAcknowledgerUnreachable() {
+        return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                && !checked.setting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)
+                && cluster.primary().isWritable()
+                && hasCriticalFinding()
+                && checked.servers().stream()
+                        .filter(server -> faults.ongoingOutage(server).isPresent())
+                        .anyMatch(server -> sim.tags(server.name()).containsKey(StatementChecks.RECONNECT_TAG)
+                                || sim.state()
+                                        .clusterIntents()
+                                        .changing(server.key())
+                                        .isPresent());
     }
 
     /**

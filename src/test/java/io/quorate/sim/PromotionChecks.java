@@ -109,7 +109,9 @@ final class PromotionChecks implements SimRaft.Listener {
     private void checkSuccessorHasAllCommits(SimServer successor, SimServer failedPrimary, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
         CheckedCluster cluster = simulation.checkedCluster(successor);
-        if (faults.mayReuseGtids(cluster)) {
+        boolean isIncompleteByChoice =
+                successor.hasDeletedRows() && cluster.setting(RecoveryKeys.ALLOW_FILTERED_PROMOTION);
+        if (faults.mayReuseGtids(cluster) || isIncompleteByChoice) {
             return;
         }
         List<Write> missingWrites = simulation.network().writes().stream()

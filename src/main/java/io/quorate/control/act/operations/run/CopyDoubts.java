@@ -1,18 +1,21 @@
 package io.quorate.control.act.operations.run;
 
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.plan.provision.CopySource;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.Topology;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the doubts about a donor's data that have arisen during a copy, and so apply to the copy too. */
 record CopyDoubts(OperationServices services) {
@@ -21,7 +24,8 @@ record CopyDoubts(OperationServices services) {
     Optional<String> of(PendingCopy copy, InstanceKey source) {
         return copy.request()
                 .source()
-                .filter(recorded -> hasPrimaryRestarted(recorded, copy.request().startedAt(), source))
+                .filter(recorded -> holdsReplacedHistory(copy)
+                        || hasPrimaryRestarted(recorded, copy.request().startedAt(), source))
                 .map(recorded -> ReplicationGap.diverged().tagValue())
                 .or(() -> Optional.ofNullable(
                                 services.log().state().metadata().tags().get(copy.donor()))
@@ -41,6 +45,15 @@ record CopyDoubts(OperationServices services) {
     private Optional<String> dataErrorOf(InstanceKey server) {
         return Optional.ofNullable(services.log().state().metadata().tags().get(server))
                 .map(tags -> tags.get(DataErrors.TAG));
+    }
+
+    /** If the primary had reused GTIDs before it was replaced, they may name other transactions on its successor. */
+    private boolean holdsReplacedHistory(PendingCopy copy) {
+        ReplicatedState state = services.log().state();
+        return Stream.of(copy.donor(), copy.request().below())
+                .filter(state.recoveries().serverStatuses()::isFenced)
+                .map(server -> state.metadata().tags().get(server))
+                .anyMatch(tags -> tags != null && tags.containsKey(LostTransactions.REUSED_TAG));
     }
 
     /**

@@ -8,6 +8,8 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +31,7 @@ public final class LateReturnWatch implements AutoCloseable {
     private final InstanceKey oldPrimaryKey;
     private final Plan setReadOnlyPlan;
     private volatile boolean isClosed;
-    private volatile boolean hasAttemptedFence;
+    private volatile Optional<Instant> foundWritableAt = Optional.empty();
 
     private LateReturnWatch(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {
         this.context = context;
@@ -84,14 +86,14 @@ public final class LateReturnWatch implements AutoCloseable {
 
     private synchronized boolean tryBeginFenceAttempt() {
         if (!isClosed) {
-            hasAttemptedFence = true;
+            foundWritableAt = Optional.of(context.tasks().instant());
         }
         return !isClosed;
     }
 
-    /** Whether the old primary may have been set read-only. Does not change once the watch is closed. */
-    public boolean hasAttemptedFence() {
-        return hasAttemptedFence;
+    /** Present if the old primary may have been set read-only. Does not change once the watch is closed. */
+    public Optional<Instant> foundWritableAt() {
+        return foundWritableAt;
     }
 
     @Override

@@ -91,8 +91,14 @@ public record PausedWrites(RecoveryContext context) {
         if (planner == null || history().serverStatuses().isFenced(primary())) {
             return Optional.empty();
         }
-        Topology servers =
-                context.refresh(knownTopology, planner.scope(knownTopology).serversToProbe(), PROBE_TIMEOUT);
+        Topology servers = context.probes()
+                .withCurrentRoleTag(
+                        context.probes()
+                                .refresh(
+                                        knownTopology,
+                                        planner.scope(knownTopology).serversToProbe(),
+                                        PROBE_TIMEOUT),
+                        primary());
         PlanContext planContext = planContext(servers);
         if (planContext
                 .requireReachable(primary())
@@ -113,7 +119,8 @@ public record PausedWrites(RecoveryContext context) {
         return readOnlyUndo()
                 .map(undo -> undo.checkCompletion(
                                 candidate,
-                                planContext(context.refreshWith(knownTopology, undo.namedServers(), PROBE_TIMEOUT)))
+                                planContext(context.probes()
+                                        .refreshWith(knownTopology, undo.namedServers(), PROBE_TIMEOUT)))
                         .map(Refusal::reason))
                 .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
     }

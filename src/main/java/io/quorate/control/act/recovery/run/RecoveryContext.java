@@ -1,11 +1,9 @@
 package io.quorate.control.act.recovery.run;
 
 import io.quorate.adapters.mysql.ScopedGateways;
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
@@ -23,36 +21,26 @@ import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.run.TopologyProbe;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
-import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
-import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
-import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +48,6 @@ import org.jspecify.annotations.Nullable;
  * guard that stops its steps after a cancellation or a loss of leadership. Thread-safe.
  */
 public final class RecoveryContext implements AutoCloseable {
-
-    /** The timeout for reading the end of a binary log; long enough for a busy server. */
-    private static final Duration BINLOG_END_TIMEOUT = Duration.ofSeconds(2);
 
     /** How long the connections stay open for a step that is still running when the recovery ends. */
     private static final Duration LAST_STEP_GRACE_PERIOD = Duration.ofSeconds(5);
@@ -266,90 +251,8 @@ public final class RecoveryContext implements AutoCloseable {
         return failedServerPing;
     }
 
-    /**
-     * Probes a server that may be down or hung. Uses a new connection, so that no other step waits behind the probe.
-     *
-     * @return empty, with the reason in the timeline, if the server does not answer within the timeout
-     */
-    public Optional<Instance> probe(InstanceKey key, Duration timeout) {
-        try (ServerGateway server = gateways.withTimeout(key, timeout)) {
-            return Optional.of(server.probe());
-        } catch (ServerException e) {
-            record(key + " is unreachable: " + e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    /** Runs {@link #probe} in parallel, and returns the servers that answered, in the given order. */
-    public Map<InstanceKey, Instance> probeAll(List<InstanceKey> keys, Duration timeout) {
-        List<Optional<Instance>> answers = tasks.inParallel(keys, key -> probe(key, timeout));
-        Map<InstanceKey, Instance> instances = new LinkedHashMap<>();
-        for (int i = 0; i < keys.size(); i++) {
-            InstanceKey key = keys.get(i);
-            answers.get(i).ifPresent(server -> instances.put(key, server));
-        }
-        return instances;
-    }
-
-    /**
-     * Returns the topology with new observations of these servers, probed in parallel on the recovery's connections.
-     */
-    public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
-        return new TopologyProbe(connections(), tasks, timeout).refresh(knownTopology, keys);
-    }
-
-    /** As {@link #refresh}, but first adds those of the servers that have left the topology. */
-    public Topology refreshWith(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
-        return refresh(withServers(knownTopology, keys, key -> Optional.empty()), keys, timeout);
-    }
-
-    /** Adds those of the servers that have left the topology, each with its last observation if there is one. */
-    public Topology withServers(
-            Topology knownTopology,
-            Collection<InstanceKey> keys,
-            Function<InstanceKey, Optional<Observation>> lastObservation) {
-        List<Observation> observations = Stream.concat(
-                        knownTopology.members().stream().map(Member::observation),
-                        keys.stream()
-                                .filter(key -> knownTopology.member(key).isEmpty())
-                                .map(key -> lastObservation.apply(key).orElseGet(() -> Observation.unprobed(key))))
-                .toList();
-        Function<InstanceKey, Annotations> stored = services.log().state().annotationsIn(knownTopology.name());
-        return Topology.of(
-                knownTopology.name(),
-                observations,
-                key -> knownTopology.member(key).map(Member::annotations).orElseGet(() -> stored.apply(key)));
-    }
-
-    /**
-     * Reads in the background where a new source's binary log ends, for hooks that repoint further replicas. A failure
-     * is recorded in the timeline and does not fail the recovery.
-     */
-    public CompletionStage<BinlogCoordinates> readBinlogEnd(InstanceKey successor) {
-        return tasks.fork(() -> {
-            try (ServerGateway server = services.gateways().withTimeout(successor, BINLOG_END_TIMEOUT)) {
-                return server.readBinlogEnd().orElse(BinlogCoordinates.NONE);
-            } catch (ServerException e) {
-                return unknownBinlogEnd(successor, e);
-            }
-        });
-    }
-
-    /** Like {@link #readBinlogEnd}, but needs no login. No step may use the server's connection meanwhile. */
-    public CompletionStage<BinlogCoordinates> readBinlogEndOnOpenConnection(InstanceKey successor) {
-        return tasks.fork(() -> {
-            try {
-                return TimedQuery.run(this, successor, BINLOG_END_TIMEOUT, ServerGateway::readBinlogEnd)
-                        .orElse(BinlogCoordinates.NONE);
-            } catch (ServerException | TimeoutException e) {
-                return unknownBinlogEnd(successor, e);
-            }
-        });
-    }
-
-    private BinlogCoordinates unknownBinlogEnd(InstanceKey successor, Exception error) {
-        record("the binary log position of " + successor + " is not known: " + error.getMessage());
-        return BinlogCoordinates.NONE;
+    public RecoveryProbes probes() {
+        return new RecoveryProbes(this);
     }
 
     /** The end of the server's binary log, if a step of this recovery has read it. */

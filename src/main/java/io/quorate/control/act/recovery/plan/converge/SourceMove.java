@@ -109,9 +109,7 @@ final class SourceMove {
         }
         // The comparison holds only if no further event arrives, and a fenced primary must get no acknowledgement.
         boolean mustStopReceiving = action instanceof Run
-                || (action instanceof NeedsOperator
-                        && input.server().semiSync().mayAcknowledge()
-                        && input.others().isFenced(channel.source()));
+                || (input.server().semiSync().mayAcknowledge() && input.others().isFenced(channel.source()));
         return mustStopReceiving && channel.ioThread() != ThreadState.STOPPED
                 ? Run.first(stop(Step.Threads.IO))
                 : action;

@@ -19,8 +19,6 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.control.act.recovery.plan.Refusal;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
-import io.quorate.model.Acknowledgers;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
@@ -34,8 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -369,46 +365,6 @@ public final class DeadPrimaryPlanner {
                 acceptedRisk);
     }
 
-    /**
-     * Plans how to open a successor that an interrupted failover has already disconnected. The plan moves no replica, because
-     * the intent says where each belongs.
-     *
-     * @param replicas the reachable servers that are to replicate from the successor
-     * @param unreachable the servers that have just failed to answer, each with the reason
-     */
-    public RecoveryPlan planOpening(
-            PrimaryFailure failure,
-            Instance successor,
-            List<Instance> replicas,
-            Map<InstanceKey, String> unreachable,
-            Optional<Acknowledgers> storedRecord) {
-        Optional<SemiSyncRoles> roles = FailoverRoles.reassign(failure, policy, successor, replicas, storedRecord);
-        PromotionSteps steps = new PromotionSteps(policy, failure, roles);
-        SortedMap<InstanceKey, String> lost = new TreeMap<>(unreachable);
-        OrphanedReplicas.unreachable(failure.topology(), failure.failed()).stream()
-                .map(Member::key)
-                .filter(key -> !key.equals(successor.key())
-                        && replicas.stream().noneMatch(replica -> replica.key().equals(key)))
-                .forEach(key -> lost.putIfAbsent(key, "it is unreachable"));
-        return new RecoveryPlan(
-                successor.key(),
-                Plan.EMPTY,
-                Plan.EMPTY,
-                successor.isReadOnly()
-                        ? steps.inheritSemiSync(successor, replicas).then(steps.makeWritable(successor.key()))
-                        : Plan.EMPTY,
-                Plan.EMPTY,
-                new FencingSteps(policy, failure).fence(failure.failed()),
-                lost,
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                List.of(),
-                CandidateSet.of(failure, latestPositions(failure)).recoveryMethodName(),
-                roles,
-                Optional.empty());
-    }
-
     /** The failed primary's transactions that the candidate has or can copy; empty if they are unknown. */
     public Optional<GtidSet> obtainableGtids(PrimaryFailure failure, Measurement measurement, InstanceKey candidate) {
         CandidateSet replicas = CandidateSet.of(failure, measurement.positions());
@@ -534,7 +490,7 @@ public final class DeadPrimaryPlanner {
         return Optional.of(new Refusal(reasons, verdicts));
     }
 
-    private static Map<InstanceKey, ReplicaPosition> latestPositions(PrimaryFailure failure) {
+    static Map<InstanceKey, ReplicaPosition> latestPositions(PrimaryFailure failure) {
         Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
         for (Member member : OrphanedReplicas.reachable(failure.topology(), failure.failed())) {
             member.instance().ifPresent(i -> positions.put(member.key(), failure.latestPosition(i)));

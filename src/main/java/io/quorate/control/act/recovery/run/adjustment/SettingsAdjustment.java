@@ -12,12 +12,10 @@ import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
@@ -26,8 +24,6 @@ import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Probes the servers again and changes the settings that are still wrong. The primary is reported as its own successor,
@@ -71,7 +67,7 @@ public final class SettingsAdjustment implements Procedure {
 
     @Override
     public ProcedureResult run() {
-        Topology probedTopology = withCurrentRoleTag(probe());
+        Topology probedTopology = context.probes().withCurrentRoleTag(probe(), primary);
         return plan(probedTopology)
                 .fold(
                         ready -> apply(ready.plan(), probedTopology),
@@ -87,44 +83,11 @@ public final class SettingsAdjustment implements Procedure {
         List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
                 .filter(key -> !key.equals(primary))
                 .toList();
-        return context.refresh(
-                context.refresh(knownTopology, replicas, PROBE_TIMEOUT), List.of(primary), PROBE_TIMEOUT);
-    }
-
-    /**
-     * Returns the topology with the current value of the primary's role tag, which lists the settings that the primary
-     * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
-     * value is derived from the server's last stored state.
-     */
-    private Topology withCurrentRoleTag(Topology probedTopology) {
-        ReplicatedState state = context.services().log().state();
-        Optional<String> roleTag = Optional.ofNullable(state.metadata().tags().get(primary))
-                .map(tags -> tags.get(PrimaryRole.TAG))
-                .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))
-                        .flatMap(lastKnownState -> probedTopology
-                                .member(primary)
-                                .flatMap(member ->
-                                        PrimaryRole.interruptedByRestart(lastKnownState, member.observation())))
-                        .map(PrimaryRole::toTag));
-        return Topology.of(
-                probedTopology.name(),
-                probedTopology.members().stream().map(Member::observation).toList(),
-                key -> {
-                    Annotations annotations =
-                            probedTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
-                    if (!key.equals(primary)) {
-                        return annotations;
-                    }
-                    SortedMap<String, String> tags = new TreeMap<>(annotations.tags());
-                    tags.compute(PrimaryRole.TAG, (name, oldValue) -> roleTag.orElse(null));
-                    return new Annotations(
-                            annotations.downtime(),
-                            annotations.clusterDowntime(),
-                            annotations.maintenance(),
-                            annotations.registeredRule(),
-                            tags,
-                            annotations.advertisedHost());
-                });
+        return context.probes()
+                .refresh(
+                        context.probes().refresh(knownTopology, replicas, PROBE_TIMEOUT),
+                        List.of(primary),
+                        PROBE_TIMEOUT);
     }
 
     private PlanningResult plan(Topology topology) {

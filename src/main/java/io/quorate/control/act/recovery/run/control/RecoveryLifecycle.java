@@ -283,7 +283,9 @@ final class RecoveryLifecycle {
                 || !request.isTakeover()
                 || result.successor().isPresent()
                 || (context.preemption().isEmpty()
-                        && context.probe(request.failure().key(), PROBE_TIMEOUT).isPresent())) {
+                        && context.probes()
+                                .probe(request.failure().key(), PROBE_TIMEOUT)
+                                .isPresent())) {
             return false;
         }
         Deadline deadline = tasks.deadline(FAILOVER_START_TIMEOUT);

@@ -51,7 +51,7 @@ final class AcknowledgerRecheck {
                         .filter(quorum::mayHaveLostRelayLogs)
                         .isEmpty())
                 .toList();
-        Topology probed = context.refresh(failure.topology(), replicas, PROBE_TIMEOUT);
+        Topology probed = context.probes().refresh(failure.topology(), replicas, PROBE_TIMEOUT);
         Measurement result = measurement;
         for (InstanceKey key : replicas) {
             Member replica = probed.member(key).orElseThrow();

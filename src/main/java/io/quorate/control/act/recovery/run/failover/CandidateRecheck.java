@@ -119,7 +119,8 @@ record CandidateRecheck(
                 .map(Member::key)
                 .filter(key -> !key.equals(context.request().failure().key()))
                 .toList();
-        Collection<Instance> probes = context.probeAll(replicas, PROBE_TIMEOUT).values();
+        Collection<Instance> probes =
+                context.probes().probeAll(replicas, PROBE_TIMEOUT).values();
         return probes.size() == replicas.size()
                 && probes.stream()
                         .allMatch(replica -> WritabilityAdjustment.describeLoss(

@@ -6,6 +6,7 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.control.act.recovery.plan.failover.OpeningPlanner;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.PausedWrites;
@@ -155,8 +156,8 @@ final class EarlierCandidates {
         boolean wasFenced = isFenced(key);
         intent.proposeInherited();
         Instance successor = wasFenced ? probeAfterFence(server) : server;
-        ChosenCandidate candidate = new ChosenCandidate(
-                planner.planOpening(state.failure, successor, replicas, unreachable, state.acknowledgers.read(key)));
+        ChosenCandidate candidate = new ChosenCandidate(new OpeningPlanner(context.policy())
+                .plan(state.failure, successor, replicas, unreachable, state.acknowledgers.read(key)));
         candidate.isInherited = true;
         candidate.executedGtids = successor.gtid().executed();
         candidate.keepsChannel = !successor.isReplica() && !successor.channels().isEmpty();
@@ -300,13 +301,14 @@ final class EarlierCandidates {
                         key -> key.equals(state.failure.failed()) || state.lostCandidates.contains(key))
                 .runTowards(frozen, servers);
         FailoverAborted.throwIfInterrupted(result.interruption());
-        state.failure = state.failure.withTopology(context.refreshWith(
-                state.failure.topology(),
-                servers.stream()
-                        .filter(key -> !result.waiting().containsKey(key)
-                                && !result.givenUp().containsKey(key))
-                        .toList(),
-                REPLICA_PROBE_TIMEOUT));
+        state.failure = state.failure.withTopology(context.probes()
+                .refreshWith(
+                        state.failure.topology(),
+                        servers.stream()
+                                .filter(key -> !result.waiting().containsKey(key)
+                                        && !result.givenUp().containsKey(key))
+                                .toList(),
+                        REPLICA_PROBE_TIMEOUT));
     }
 
     /** After a forced failover, the old primary may be the only server that shows what the candidate has lost. */
@@ -322,8 +324,9 @@ final class EarlierCandidates {
             if (context.request().primaryMayBeRunning()) {
                 keys.add(state.failure.failed());
             }
-            otherServers =
-                    context.probeAll(List.copyOf(keys), REPLICA_PROBE_TIMEOUT).values();
+            otherServers = context.probes()
+                    .probeAll(List.copyOf(keys), REPLICA_PROBE_TIMEOUT)
+                    .values();
         }
         return otherServers;
     }
@@ -333,9 +336,11 @@ final class EarlierCandidates {
      * semi-sync, and these can block the query for its binary log position. The second probe leaves that query out.
      */
     private Optional<Instance> probe(InstanceKey candidate) {
-        return context.probe(candidate, CANDIDATE_PROBE_TIMEOUT)
-                .or(() ->
-                        answersPing(candidate) ? context.probe(candidate, CANDIDATE_PROBE_TIMEOUT) : Optional.empty());
+        return context.probes()
+                .probe(candidate, CANDIDATE_PROBE_TIMEOUT)
+                .or(() -> answersPing(candidate)
+                        ? context.probes().probe(candidate, CANDIDATE_PROBE_TIMEOUT)
+                        : Optional.empty());
     }
 
     private boolean answersPing(InstanceKey candidate) {

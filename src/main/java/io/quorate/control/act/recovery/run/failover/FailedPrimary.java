@@ -1,6 +1,8 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.adapters.hooks.HookContext;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.executor.StepGuard;
@@ -41,6 +43,7 @@ final class FailedPrimary {
     private static final Logger LOG = LoggerFactory.getLogger(FailedPrimary.class);
 
     private static final Duration IDENTITY_PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
     /**
      * The time between checks for the primary's return, and before the first check. An ordinary failover is over before
@@ -99,6 +102,15 @@ final class FailedPrimary {
                 && (waitsBrieflyForPing ? ping.answersWithin(LOSSLESS_PING_WAIT) : ping.isReachable());
     }
 
+    /** False if the server does not answer promptly, because the caller is about to stop its writes. */
+    boolean isWritable() {
+        try (ServerGateway server = context.gateways().withTimeout(key, STATUS_TIMEOUT)) {
+            return !server.readStatus().isReadOnly();
+        } catch (ServerException unreachable) {
+            return false;
+        }
+    }
+
     /**
      * Evidence that the primary is back with its data: either the other nodes voted that it is reachable, or it
      * replied to this node's ping. A wiped or restored server at the same address does not count.
@@ -138,7 +150,7 @@ final class FailedPrimary {
     private Optional<String> evidenceIfSameServer(String evidence) {
         Optional<ServerIdentity> previousIdentity =
                 request.topology().member(key).flatMap(Member::instance).map(ServerIdentity::of);
-        Optional<Instance> currentInstance = context.probe(key, IDENTITY_PROBE_LIMIT);
+        Optional<Instance> currentInstance = context.probes().probe(key, IDENTITY_PROBE_LIMIT);
         boolean hasSameIdentity = previousIdentity
                 .flatMap(identity -> currentInstance.map(identity::matches))
                 .orElse(true);

@@ -19,6 +19,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.gtid.GtidSet;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,9 @@ final class FailoverState {
 
     /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
     boolean hasPrimaryReturnedLate;
+
+    /** When that primary was last found writable. Only this tells Quorate's {@code read_only} from that of a restart. */
+    Optional<Instant> primaryWritableAt = Optional.empty();
 
     FailoverState(RecoveryContext context) {
         this.context = context;

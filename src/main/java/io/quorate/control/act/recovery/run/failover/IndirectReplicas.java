@@ -94,7 +94,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
                 .flatMap(cluster -> cluster.members().stream())
                 .filter(key -> topology.member(key).isEmpty() && !lostSources.contains(key))
                 .toList();
-        for (Instance server : context.probeAll(others, PROBE_TIMEOUT).values()) {
+        for (Instance server : context.probes().probeAll(others, PROBE_TIMEOUT).values()) {
             server.channel()
                     .filter(channel -> lostSources.contains(channel.source()))
                     .ifPresent(channel -> context.intent().add(server, ServerIntent.Threads.startedIn(channel)));

@@ -14,7 +14,9 @@ import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
@@ -96,13 +98,13 @@ final class LivePrimary {
         boolean isForced = !cannotCommit && !refusesClients;
         Member primary = failure.topology().member(failure.failed()).orElseThrow();
         // An operator may have set the primary read-only just before forcing the failover.
-        Optional<Instance> probed = isForced ? context.probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
+        Optional<Instance> probed = isForced ? context.probes().probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
         Optional<Duration> uptime =
                 probed.filter(server -> !server.isReadOnly()).map(Instance::uptime);
         if (uptime.filter(time -> time.compareTo(MIN_UPTIME) < 0).isPresent()) {
             context.tasks().sleep(MIN_UPTIME.minus(uptime.get()));
             startedAt = context.tasks().instant();
-            probed = context.probe(primary.key(), PROBE_TIMEOUT);
+            probed = context.probes().probe(primary.key(), PROBE_TIMEOUT);
         }
         boolean wasWritable = isForced
                 && probed.or(primary::instance)
@@ -147,7 +149,8 @@ final class LivePrimary {
         PrimaryFailure failure = state.failure;
         if (!request.primaryMayBeRunning()
                 || request.primaryCannotWrite()
-                || context.probe(failure.failed(), PROBE_TIMEOUT)
+                || context.probes()
+                        .probe(failure.failed(), PROBE_TIMEOUT)
                         .map(Instance::isReadOnly)
                         .orElse(true)) {
             return;
@@ -248,15 +251,47 @@ final class LivePrimary {
 
     /** Setting a returned primary read-only also disables its semi-sync if commits are waiting. */
     private Optional<String> recordLateReturn(PausedWrites writes) {
-        return request.topology()
-                .member(state.failure.failed())
-                .filter(primary -> state.hasPrimaryReturnedLate)
-                .flatMap(primary -> primary.instance()
-                        .filter(server -> !server.isReadOnly())
-                        .flatMap(server -> primary.observation()
-                                .lastSeen()
-                                .flatMap(seenAt -> writes.commit(
-                                        primary.key(), seenAt, server.semiSync().sourceEnabled()))));
+        Member primary = request.topology().member(state.failure.failed()).orElse(null);
+        if (!state.hasPrimaryReturnedLate || primary == null) {
+            return Optional.empty();
+        }
+        Instance before =
+                primary.instance().filter(server -> !server.isReadOnly()).orElse(null);
+        Instant seenAt = primary.observation().lastSeen().orElse(null);
+        if (before == null || seenAt == null) {
+            return Optional.empty();
+        }
+        Instant since = state.primaryWritableAt
+                .flatMap(writableAt -> afterWritableRestart(before, seenAt, writableAt))
+                .orElse(seenAt);
+        return writes.commit(primary.key(), since, before.semiSync().sourceEnabled());
+    }
+
+    /**
+     * If the primary has restarted writable with all its transactions, returns a time at which that process was certainly
+     * running. The undo then treats it as a primary that never stopped.
+     */
+    private Optional<Instant> afterWritableRestart(Instance before, Instant seenAt, Instant writableAt) {
+        Tasks tasks = context.tasks();
+        Instance server = context.probes().probe(before.key(), PROBE_TIMEOUT).orElse(null);
+        if (server == null || !ServerIdentity.of(before).matches(server)) {
+            return Optional.empty();
+        }
+        Instant now = tasks.instant();
+        Instant startedAt = now.minus(server.uptime());
+        boolean hasLostTransactions = state.failure.topology().replicasOf(before.key()).stream()
+                .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
+                .anyMatch(received ->
+                        LostTransactions.missingAtStart(server, received).isPresent());
+        if (startedAt.plus(MIN_UPTIME).isBefore(seenAt)
+                || startedAt.isAfter(writableAt.plusSeconds(1))
+                || hasLostTransactions) {
+            return Optional.empty();
+        }
+        if (server.uptime().compareTo(MIN_UPTIME) < 0) {
+            tasks.sleep(MIN_UPTIME.minus(server.uptime()));
+        }
+        return Optional.of(tasks.instant());
     }
 
     private Optional<String> restoreTaggedPrimary(PausedWrites writes) {

@@ -70,7 +70,8 @@ final class LossReport {
                 || StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), wasStopped)) {
             return;
         }
-        boolean hasNothingMore = context.probe(failure.failed(), PROBE_TIMEOUT)
+        boolean hasNothingMore = context.probes()
+                .probe(failure.failed(), PROBE_TIMEOUT)
                 .flatMap(server -> server.gtid().executed())
                 .flatMap(executed -> successorsGtids.map(
                         held -> UnreplicatedTransactions.of(executed, held).isEmpty()))

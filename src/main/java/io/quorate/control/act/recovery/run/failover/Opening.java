@@ -66,8 +66,9 @@ final class Opening {
         try (watch) {
             report = finishIfInDoubt(attempt(candidate.plan.makeWritable()));
         }
-        if (!report.ranToCompletion() && watch.hasAttemptedFence()) {
+        if (!report.ranToCompletion() && watch.foundWritableAt().isPresent()) {
             state.hasPrimaryReturnedLate = true;
+            state.primaryWritableAt = watch.foundWritableAt();
             state.recordError(
                     state.failure.failed() + " came back while " + candidate.key()
                             + " may have been writable, so Quorate tried to set it read-only. If no server is writable in the end, compare the two servers and run set-writeable on one of them");
@@ -112,6 +113,9 @@ final class Opening {
         if (isOldPrimary) {
             context.record("the primary came back too late: " + server + " is reachable again");
             state.hasPrimaryReturnedLate = true;
+            if (oldPrimary.isWritable()) {
+                state.primaryWritableAt = Optional.of(context.tasks().instant());
+            }
         }
         PlanReport report = context.run(
                 isOldPrimary

@@ -37,7 +37,7 @@ final class QueryRetry {
             return topology;
         }
         replicas.forEach(replica -> context.record("repeating the configured queries that failed on " + replica));
-        return withQueryResults(topology, context.probeAll(replicas, PROBE_TIMEOUT));
+        return withQueryResults(topology, context.probes().probeAll(replicas, PROBE_TIMEOUT));
     }
 
     private static Topology withQueryResults(Topology topology, Map<InstanceKey, Instance> probes) {

@@ -109,8 +109,8 @@ final class Repointing {
         plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
         state.publish(successor, held);
         CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
-                ? context.readBinlogEndOnOpenConnection(successor)
-                : context.readBinlogEnd(successor);
+                ? context.probes().readBinlogEndOnOpenConnection(successor)
+                : context.probes().readBinlogEnd(successor);
 
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(plannedMoves, measurement.positions());
         progress.addParticipants(moveOutcome.report());
@@ -180,7 +180,7 @@ final class Repointing {
 
     /** Detaching a replica discards its relay logs, and is pointless once it has another source. */
     private boolean mayDetach(InstanceKey replica) {
-        Instance server = context.probe(replica, PROBE_TIMEOUT).orElse(null);
+        Instance server = context.probes().probe(replica, PROBE_TIMEOUT).orElse(null);
         return server != null
                 && server.channel()
                         .filter(channel -> channel.source().equals(failure.failed()) && channel.isSqlThreadUpToDate())

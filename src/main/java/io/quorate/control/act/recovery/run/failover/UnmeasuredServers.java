@@ -88,11 +88,11 @@ final class UnmeasuredServers {
     }
 
     private List<String> check(List<InstanceKey> keys) {
-        Map<InstanceKey, Instance> servers = context.probeAll(keys, PROBE_TIMEOUT);
+        Map<InstanceKey, Instance> servers = context.probes().probeAll(keys, PROBE_TIMEOUT);
         List<Instance> otherServers = new ArrayList<>(servers.values());
         if (oldPrimary().isEmpty()) {
             failure.topology().members().forEach(member -> member.instance().ifPresent(otherServers::add));
-            context.probe(successor.key(), PROBE_TIMEOUT).ifPresent(otherServers::add);
+            context.probes().probe(successor.key(), PROBE_TIMEOUT).ifPresent(otherServers::add);
         }
         List<String> messages = new ArrayList<>();
         servers.forEach((key, server) -> missingFromSuccessor(server, otherServers)

@@ -155,8 +155,8 @@ public final class Relocation implements Procedure {
     }
 
     private RelocationState probe() {
-        Topology topology =
-                context.refresh(diagnosedState.topology(), planner.serversToProbe(diagnosedState), PROBE_TIMEOUT);
+        Topology topology = context.probes()
+                .refresh(diagnosedState.topology(), planner.serversToProbe(diagnosedState), PROBE_TIMEOUT);
         return diagnosedState.withTopology(topology, tasks.instant());
     }
 
@@ -259,7 +259,7 @@ public final class Relocation implements Procedure {
         context.record(
                 (replicaCount == 1 ? "the replica of " : history.movedCount() + " of " + replicaCount + " replicas of ")
                         + diagnosedState.failed() + (history.movedCount() == 1 ? " has" : " have") + " a new source");
-        BinlogCoordinates binlogEnd = tasks.await(context.readBinlogEnd(successor.get()));
+        BinlogCoordinates binlogEnd = tasks.await(context.probes().readBinlogEnd(successor.get()));
         String alias = HookContexts.aliasOf(diagnosedState.topology().member(successor.get()));
         return new ProcedureResult(
                 progress.successResult(successor.get(), alias, "NotMasterRecovery", binlogEnd), Optional.empty());

@@ -415,7 +415,7 @@ final class PlannedTakeover implements Procedure {
     private ProcedureResult finish(Cutover cutover) {
         convergence.publish(proxies, targetChecks.verifiedGtids());
         context.intent().settle(plan.replicasMovedBeforeSwitch());
-        CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
+        CompletionStage<BinlogCoordinates> coordinates = context.probes().readBinlogEnd(plan.target());
         applyLateTransactions(cutover);
         convergence.disconnectTarget(plan.detachTarget());
         convergence.attachOthers(List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()));
@@ -471,7 +471,8 @@ final class PlannedTakeover implements Procedure {
         // A failover must not wait for probes of a primary that hangs.
         if (!context.intent().unsettled().isEmpty()
                 && (context.preemption().isEmpty()
-                        || context.probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
+                        || context.probes()
+                                .probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
                                 .isPresent())) {
             convergence.rollBack();
         }

@@ -315,7 +315,7 @@ public final class ResumedTakeover implements Procedure {
         Set<InstanceKey> keys = new TreeSet<>(interruptedRecord.failure().replicas());
         keys.addAll(List.of(primary(), target()));
         keys.addAll(interruptedRecord.intent().orElseThrow().stoppedReplicas());
-        return context.withServers(context.request().topology(), keys, lastObservation);
+        return context.probes().withServers(context.request().topology(), keys, lastObservation);
     }
 
     private static Optional<Instance> reachable(Topology servers, InstanceKey key) {

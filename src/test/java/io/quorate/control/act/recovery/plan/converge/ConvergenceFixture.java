@@ -11,9 +11,14 @@ import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Asks {@link Convergence} about a topology, as the reconciler would. */
-public record ConvergenceFixture(Topology topology) implements ConvergenceInput.OtherServers {
+public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) implements ConvergenceInput.OtherServers {
+
+    public ConvergenceFixture(Topology topology) {
+        this(topology, Set.of());
+    }
 
     public NextAction next(String host, ServerIntent entry) {
         InstanceKey key = new InstanceKey(host, InstanceKey.DEFAULT_PORT);
@@ -36,7 +41,7 @@ public record ConvergenceFixture(Topology topology) implements ConvergenceInput.
 
     @Override
     public boolean isFenced(InstanceKey key) {
-        return false;
+        return fenced.contains(key);
     }
 
     @Override

@@ -3,12 +3,15 @@ package io.quorate.control.act.recovery.plan.converge;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
 import io.quorate.model.intent.ServerIntent;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +50,20 @@ class ConvergenceTest {
     void aCandidateThatAnOperatorHasMadeWritableKeepsItsRole() {
         assertThat(next("db3 primary", ROLLBACK.withRole(ServerIntent.Role.CANDIDATE)))
                 .isInstanceOf(NextAction.Adopt.class);
+    }
+
+    @Test
+    void aReplicaStopsAcknowledgingTheFencedPrimaryEvenIfTheNewOneDoesNotAnswer() {
+        Topology topology = Topologies.parse("db1 primary refused\n+ db2 refused\n+ db3 semi-sync-replica");
+
+        NextAction action = new ConvergenceFixture(topology, Set.of(key("db1")))
+                .next("db3", ROLLBACK.withWantedSource(Optional.of(key("db2"))));
+
+        assertThat(action)
+                .isInstanceOfSatisfying(
+                        NextAction.Run.class,
+                        run -> assertThat(run.plan().steps())
+                                .containsExactly(new Step.StopReplication(key("db3"), "", Step.Threads.IO)));
     }
 
     @Test
