@@ -329,6 +329,25 @@ class ClusterConvergenceTest {
     }
 
     @Test
+    void aRejectedReplicaIsRestartedEvenIfItsSourceHasBeenPromotedMeanwhile() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2").setConnectRetry(Duration.ofSeconds(1));
+            sim.configure(RepairKeys.REPAIR_REPLICATION, true);
+            script.start();
+            script.awaitCluster("db1", "db3");
+            sim.faults().slowApplier("db2", Duration.ofSeconds(5));
+            script.restart("db2", /* isWritable= */ false, 1);
+            sim.await("error 1236", sim.server("db3")::isRejectedBySource);
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
     void anInterruptedReconnectIsFinishedAlthoughTheSqlThreadWasStopped() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {
             Simulation sim = script.sim();

@@ -53,6 +53,20 @@ class ExpectedFailuresTest {
     }
 
     @Test
+    void aStoppedMariaDbReplicaStillNeedsAPersonIfOnlyItsRelayLogsHoldASecondCopy() {
+        Simulation.run(sim -> {
+            RepairScript script = new RepairScript(sim, Flavor.MARIADB, "db2");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+
+            ReplicationRepairTest.startWithUnappliedRelayLogs(sim, script);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isReplicating, Duration.ofMinutes(1)))
+                    .isFalse();
+        });
+    }
+
+    @Test
     void aReplicaThatOnlyFollowersReachIsStillNotPromoted() {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2");

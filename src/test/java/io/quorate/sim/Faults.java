@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toList;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
@@ -109,6 +110,7 @@ public final class Faults {
     private final Map<SimServer, Long> isolationFenceNanos = new HashMap<>();
     private final Set<SimServer> errantServers = new HashSet<>();
     private final Map<SimServer, Long> lastLagNanos = new HashMap<>();
+    private final Map<SimServer, Long> lastStartNanos = new HashMap<>();
     private final Map<SimServer, Long> lastServerFaultChangeNanos = new HashMap<>();
     private final List<Long> nodeFaultEnds = new ArrayList<>();
     private long stepCount;
@@ -282,6 +284,7 @@ public final class Faults {
         SimServer replica = simulation.server(host);
         traceFault(replica, "start replication on " + host);
         stoppedReplicas.remove(replica);
+        lastStartNanos.put(replica, loop.now());
         lastLagNanos.put(replica, loop.now());
         remember(replica, sim -> {
             if (sim.server(host).isUp()) {
@@ -289,6 +292,14 @@ public final class Faults {
             }
         });
         replica.startReplication(ReplicationThreads.BOTH);
+    }
+
+    /** Whether an operator last started the replica while this recovery was running. */
+    boolean wasStartedDuring(SimServer replica, RecoveryRecord recovery) {
+        long startNanos = lastStartNanos.getOrDefault(replica, -1L);
+        return startNanos >= Invariants.toSimulatedNanos(recovery.startedAt())
+                && startNanos
+                        <= recovery.ended().map(Invariants::toSimulatedNanos).orElse(Long.MAX_VALUE);
     }
 
     /** Makes the replica notice a lost connection after seconds, and give up after two attempts. */

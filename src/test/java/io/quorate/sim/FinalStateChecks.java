@@ -109,8 +109,11 @@ final class FinalStateChecks {
         }
         for (SimServer server : reachable(cluster.servers())) {
             for (String tag : TEMPORARY_TAGS) {
-                // A candidate that has no source keeps its tags until it has converged.
-                if (tagsOf(server).containsKey(tag) && server.source().isPresent()) {
+                // A candidate that has no source keeps its tags until it has converged, and so does a replica that
+                // waits for the primary.
+                boolean waitsForPrimary =
+                        primary().isEmpty() && status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING));
+                if (tagsOf(server).containsKey(tag) && server.source().isPresent() && !waitsForPrimary) {
                     return Optional.of(server.name() + " still has the tag " + tag);
                 }
             }

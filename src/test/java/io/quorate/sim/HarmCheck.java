@@ -11,6 +11,7 @@ import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +51,7 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
+                && !hasSuccessorFailedInBlockPeriod()
                 && !isStoppedAcknowledgerUnreachable()
                 && !checked.hasTampering()) {
             long waitedNanos = sim.clock().nanoTime() - Math.max(startNanos, faults.lastFaultChangeNanos(checked));
@@ -151,6 +153,21 @@ final class HarmCheck {
                                 .filter(server -> !server.dataCenter().equals(primary.dataCenter()))
                                 .allMatch(server -> faults.ongoingOutage(server).isPresent()
                                         || server.source().isEmpty()));
+    }
+
+    /** {@code RecoveryPeriodBlockSeconds} forbids the failover of a new primary until an operator has acknowledged the last one. */
+    private boolean hasSuccessorFailedInBlockPeriod() {
+        SimServer primary = cluster.primary();
+        Instant blockStart =
+                sim.clock().instant().minusSeconds(checked.setting(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS));
+        return faults.ongoingOutage(primary).isPresent()
+                && hasCriticalFinding()
+                && checked.recoveries().stream()
+                        .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                                && recovery.acknowledgement().isEmpty())
+                        .filter(recovery -> recovery.successor().equals(Optional.of(primary.key())))
+                        .anyMatch(recovery -> Invariants.isForced(recovery)
+                                && recovery.startedAt().isAfter(blockStart));
     }
 
     /** Quorate has lost contact with a replica between stopping and starting it, and may not choose another acknowledger. */

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -19,11 +23,16 @@ import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change that Quorate itself has begun never leaves a server for a person to repair. */
 class LeftoverChangesTest {
@@ -215,6 +224,23 @@ class LeftoverChangesTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aForcedFailoverIsCompletedAlthoughItsCandidateHasRestartedWithWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            Write write = loseCandidateWithAWrite(script);
+
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
     @Test
     void aFailoverIsNotCompletedOnceAnOperatorHasEndedItsUndo() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {
@@ -401,6 +427,280 @@ class LeftoverChangesTest {
             sim.await(sim.takeOver("db1", Optional.of("db2")));
 
             script.awaitCluster(sim.checkedClusters().get(0).newestPrimary().name(), "db3");
+        });
+    }
+
+    static IntStream stepsOfAResumedFailover() {
+        return IntStream.rangeClosed(1, 10);
+    }
+
+    @ParameterizedTest
+    @MethodSource("stepsOfAResumedFailover")
+    void aReplicaThatAnOperatorStartsDuringAResumedFailoverKeepsRunning(int step) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                script.crashLeader();
+                                sim.faults()
+                                        .atStep(
+                                                step,
+                                                () -> true,
+                                                () -> sim.faults().startReplica("db3"));
+                            }));
+
+            sim.faults().kill("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db3").isReplicating())
+                    .isEqualTo(!sim.faults().wasStopped(sim.server("db3")));
+        });
+    }
+
+    @Test
+    void anErrantTransactionOfADeadIntermediateSourceDoesNotHoldBackItsReplica() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addReplica("db4", "db2");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beginOutage("db3", Outage.ISOLATE);
+            sim.faults().kill("db2");
+            sim.awaitRecovery();
+
+            sim.faults().endOutage("db3");
+
+            script.awaitCluster("db1", "db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSuccessorThatDiesDuringAResumedFailoverCanBeReplacedByItsReplica(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), script::crashLeader));
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof PublishSuccessor
+                            && sim.raft().epoch() > 1
+                            && sim.server("db2").isUp()) {
+                        sim.faults().kill("db2");
+                    }
+                }
+            });
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db3");
+        });
+    }
+
+    @Test
+    void aReplicaThatFailsRightAfterATakeoverHasMovedItFollowsTheNextFailover() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().kill("db4"));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.setPromotionRule("db3", PromotionRule.PREFER);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().kill("db2");
+            script.awaitCluster("db3", "db1");
+
+            sim.faults().restart("db4", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db3", "db4");
+        });
+    }
+
+    @Test
+    void aTargetThatReturnsWithItsOldSourceIsNotOpenedWithoutSemiSync() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                sim.faults().beginOutage("db2", Outage.POWER_OFF);
+                sim.faults().runAfter(Duration.ofMillis(5), script::crashLeader);
+            });
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofMinutes(1));
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            assertThat(script.commit("db2").wasAcknowledgedByReplicas()).isTrue();
+        });
+    }
+
+    @Test
+    void aHungReplicaFollowsAlthoughTheSuccessorDiedWithTheLeader() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            script.start();
+            sim.faults().beginOutage("db4", Outage.HANG);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.START_REPLICATION)
+                                    .and(start -> sim.server("db2").isWritable()),
+                            () -> {
+                                sim.faults().kill("db2");
+                                script.crashLeader();
+                            });
+            sim.faults().kill("db1");
+            script.awaitCluster("db3");
+
+            sim.faults().endOutage("db4");
+
+            script.awaitCluster("db3", "db4");
+        });
+    }
+
+    @Test
+    void aFormerPrimaryThatRestartsAsASemiSyncSourceDuringItsDemotionReplicates() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            startWithSemiSyncInOptionFile(script);
+            sim.faults().beforeStatement(on("db1", Kind.START_REPLICATION), () -> {
+                sim.faults().kill("db1");
+                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(800), () -> sim.faults().restart("db1", /* isWritable= */ false, 0));
+                sim.faults()
+                        .runAfter(Duration.ofMillis(2700), () -> sim.faults().endOutage("db2"));
+            });
+            sim.addLoad(Duration.ofMillis(100));
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @Test
+    void theDowntimeOfALostReplicaDoesNotLeaveItsApplierBlockedBySemiSync() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            startWithSemiSyncInOptionFile(script);
+            sim.addLoad(Duration.ofMillis(100));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().stopReplica("db1");
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().kill("db1");
+            sim.faults().kill("db2");
+            sim.await("the promotion", sim.server("db3")::isWritable);
+            sim.sleep(Duration.ofSeconds(3));
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db1").instance().semiSync().sourceEnabled()).isFalse();
+        });
+    }
+
+    @Test
+    void aDeadFormerReplicaDoesNotKeepSemiSyncEnabledOnTheFormerPrimary() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            startWithSemiSyncInOptionFile(script);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().kill("db3"));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            script.restart("db1", /* isWritable= */ false, 0);
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db1").instance().semiSync().sourceEnabled()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldErrantTransactionOfACandidateDoesNotKeepThePrimaryReadOnly(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {
+                sim.faults().kill("db2");
+                script.crashLeader();
+            });
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db1");
+        });
+    }
+
+    private static void startWithSemiSyncInOptionFile(RoleChangeScript script) {
+        Simulation sim = script.sim();
+        sim.addCluster("db1", "db2", "db3");
+        sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+        sim.server("db2").enableSemiSyncReplica();
+        sim.server("db3").enableSemiSyncReplica();
+        script.start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void pendingHooksAreFinishedAfterAGapInTheNewLeadersLease(int gapSeconds) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            AtomicInteger runs = new AtomicInteger();
+            sim.hooks().set(HookPoint.POST_PRIMARY_FAILOVER, Duration.ofMillis(100), values -> {
+                int run = runs.incrementAndGet();
+                if (run == 1) {
+                    script.crashLeader();
+                } else if (run == 2) {
+                    sim.faults().suspendLease(Duration.ofSeconds(gapSeconds));
+                }
+                return true;
+            });
+            script.start();
+
+            sim.faults().kill("db1");
+
+            sim.await("the second run", () -> runs.get() >= 2);
+            sim.await("the hooks", () -> sim.recoveries().stream().noneMatch(RecoveryRecord::hasPendingHooks));
         });
     }
 

@@ -51,21 +51,10 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
                             .filter(server -> server.isUp()
                                     && server.source().isPresent()
                                     && sim.faults().wasStopped(server)
-                                    && !server.isApplierBroken()
-                                    && !isCandidate(server))
+                                    && !server.isApplierBroken())
                             .findFirst()
                             .ifPresent(replica -> sim.faults().startReplica(replica.name())));
         }
-    }
-
-    /** Quorate starts a candidate itself, so no probe can tell that an operator has started it too. */
-    private boolean isCandidate(SimServer server) {
-        return sim.state()
-                .clusterIntents()
-                .changing(server.key())
-                .flatMap(intent -> intent.server(server.key()))
-                .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE)
-                .isPresent();
     }
 
     /** Moves a replica that Quorate still wants to repoint, as soon as that replica is back. Returns the check for the end. */

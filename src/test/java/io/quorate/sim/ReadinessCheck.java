@@ -28,11 +28,15 @@ final class ReadinessCheck {
     /** Whether a refusal depends on who receives the last commit, because a replica really cannot pass commits on. */
     private final boolean dependsOnLastCommit;
 
+    /** No probe shows that a stopped SQL thread will fail once the failover starts it. */
+    private final boolean hasHiddenFault;
+
     private ReadinessCheck(Simulation simulation, ScenarioCluster cluster, ReadinessSummary forecast) {
         this.simulation = simulation;
         this.cluster = cluster;
         this.primary = cluster.primary();
         this.forecast = forecast;
+        this.hasHiddenFault = cluster.checked().servers().stream().anyMatch(SimServer::hasLockWaitTimeoutsAhead);
         this.forecastAtNanos = simulation.clock().nanoTime();
         this.dependsOnLastCommit = (forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
                         || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS))
@@ -98,6 +102,7 @@ final class ReadinessCheck {
                 .orElse(Long.MAX_VALUE);
         return faults.nodeFaultCount(forecastAtNanos - UNSEEN_NANOS) <= 1
                 && !cluster.checked().hasTampering()
+                && !hasHiddenFault
                 && !cluster.operator().wasSwitchChangedSince(forecastAtNanos)
                 && firstOutage().filter(period -> period.endNanos >= replacedAt).isPresent()
                 && !faults.hadFailedStatement(primary, forecastAtNanos)
@@ -155,6 +160,8 @@ final class ReadinessCheck {
         SimServer promotedServer = simulation.network().server(successor.get());
         return simulation.network().writes().stream()
                 .filter(write -> forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)))
+                // No probe shows which rows a reused GTID stands for.
+                .filter(write -> !simulation.faults().mayReuseGtids(cluster.checked()))
                 .filter(write -> write.isAcknowledged()
                         && write.server() == primary
                         && !promotedServer.hasRowOf(write)
@@ -167,7 +174,9 @@ final class ReadinessCheck {
     /** These settings refuse a failover, or allow it, because of what the replicas have applied at the last moment. */
     private boolean dependsOnLag() {
         return cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
-                || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
+                || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS)
+                // While its guarantee is suspended, a lossless cluster refuses a known loss too.
+                || (cluster.checked().isLossless() && !forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)));
     }
 
     /** On MariaDB, a silent primary can block the stop of a semi-sync replica, or of one that got no forced reconnect. */

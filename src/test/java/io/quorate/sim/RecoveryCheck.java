@@ -168,6 +168,10 @@ final class RecoveryCheck {
     private boolean wouldHaveEnoughAcknowledgers(List<SimServer> steadyReplicas) {
         boolean isSemiSyncEnforced = cluster.plan().mayAdjustSemiSync()
                 && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
+        if (isSemiSyncEnforced && cluster.hasLeftoverSemiSync()) {
+            // The replicas keep the settings of the earlier durability, under which not all of them acknowledged.
+            return false;
+        }
         return !(checked.blocksWrites() || isSemiSyncEnforced)
                 || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, steadyReplicas));
     }

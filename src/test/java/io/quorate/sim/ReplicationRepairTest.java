@@ -284,7 +284,7 @@ class ReplicationRepairTest {
     }
 
     /** Stops both threads of {@code db2} with errors, and leaves transactions in its relay logs. */
-    private static RepairScript startWithUnappliedRelayLogs(Simulation sim, RepairScript script) {
+    static RepairScript startWithUnappliedRelayLogs(Simulation sim, RepairScript script) {
         sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
         sim.start();
         sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
@@ -335,7 +335,7 @@ class ReplicationRepairTest {
             sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
             startWithUnappliedRelayLogs(sim, script);
 
-            script.awaitState("db2", State.WAITING);
+            script.awaitState("db2", State.FAILED);
             sim.sleep(LONG_WAIT);
 
             assertThat(script.changesOf("db2")).isEmpty();

@@ -393,7 +393,10 @@ public final class Simulation {
     }
 
     public SimNode awaitLeader() {
-        await("a leader", () -> leader().isPresent());
+        // The leader can fail between the poll that finds it and the return to this task.
+        do {
+            await("a leader", () -> leader().isPresent());
+        } while (leader().isEmpty());
         return leader().orElseThrow();
     }
 

@@ -6,8 +6,10 @@ import io.quorate.config.keys.RepairKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.model.IncompleteData;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
@@ -123,6 +125,8 @@ final class WholeCheck {
                 || server.isApplierBroken()
                 || hasLostOwnWrites(server, primary)
                 || looksReplaced(server)
+                || (faults.hasLostData(server) && sim.tags(server.name()).containsKey(LostTransactions.REUSED_TAG))
+                || wasRefusedBeforeThePrimaryLostData(server, primary)
                 || sim.tags(server.name()).containsKey(PendingCopy.TAG)
                 || sim.tags(server.name()).containsKey(IncompleteData.TAG);
         boolean isLeftOutByPolicy =
@@ -137,7 +141,20 @@ final class WholeCheck {
         boolean isRepairOff = server.isRejectedBySource()
                 && faults.hasSourceLostData(server)
                 && !checked.setting(RepairKeys.REPAIR_REPLICATION);
-        return isUnsound || isLeftOutByPolicy || isRepairOff || faults.wasStopped(server);
+        return isUnsound
+                || isLeftOutByPolicy
+                || isRepairOff
+                || faults.wasStopped(server)
+                || wasStartedAsCandidate(server);
+    }
+
+    /** Quorate stops and starts a candidate itself, so an operator's start after its last reading leaves no trace. */
+    private boolean wasStartedAsCandidate(SimServer server) {
+        return checked.recoveries().stream()
+                .filter(recovery -> recovery.intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .equals(Optional.of(server.key())))
+                .anyMatch(recovery -> faults.wasStartedDuring(server, recovery));
     }
 
     /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */
@@ -146,6 +163,19 @@ final class WholeCheck {
                 && sim.network().writes().stream()
                         .anyMatch(write ->
                                 write.server() == server && primary.hasRowOf(write) && !server.hasRowOf(write));
+    }
+
+    /** The two servers may have lost the same transactions, but the primary has reused their GTIDs since. */
+    private boolean wasRefusedBeforeThePrimaryLostData(SimServer server, SimServer primary) {
+        return faults.hasLostData(server)
+                && faults.hasLostData(primary)
+                && faults.mayReuseGtids(checked)
+                && sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED))
+                        .isPresent();
     }
 
     /** A MariaDB server has no UUID, so one that has lost recorded transactions may be another server. */

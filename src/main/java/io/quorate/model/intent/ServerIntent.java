@@ -118,6 +118,10 @@ public record ServerIntent(
         return role == Role.REPLICA && !threads.io();
     }
 
+    public boolean isStartedByHand(Instance server) {
+        return isStoppedReplica() && server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH));
+    }
+
     /** Every source that Quorate has found on the server, or may have given it. */
     public NavigableSet<InstanceKey> knownSources() {
         NavigableSet<InstanceKey> sources = new TreeSet<>(interimSources);

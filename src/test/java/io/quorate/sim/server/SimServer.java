@@ -326,6 +326,10 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> channel.applier.lockWaitTimeouts = count);
     }
 
+    public boolean hasLockWaitTimeoutsAhead() {
+        return channel != null && channel.applier.lockWaitTimeouts > 0;
+    }
+
     /** Takes or releases a backup's lock. Quorate can see the lock, but the model lets every statement pass. */
     public void setBackupLock(boolean isHeld) {
         network.eventQueue.applyChange(() -> hasBackupLock = isHeld);

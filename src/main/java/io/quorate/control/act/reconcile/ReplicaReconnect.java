@@ -203,7 +203,11 @@ final class ReplicaReconnect {
         if (!isUnfinished) {
             replica().requireRestartable(channel.name());
         }
-        if (!isUnfinished
+        // Another leader may have finished the reconnect and removed the tag, which the next leader needs after a
+        // crash.
+        boolean needsTag = !isUnfinished
+                || (interruptedIntent.isEmpty() && log.leadership().isLeader());
+        if (needsTag
                 && !storeIntent(new ReconnectIntent(
                         source(),
                         replica().netTimeout(),

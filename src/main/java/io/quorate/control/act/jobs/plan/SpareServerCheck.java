@@ -52,9 +52,14 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
         Set<Risk> risks = EnumSet.noneOf(Risk.class);
         if (otherReplicas().allMatch(this::isInService)) {
             lastCandidate().ifPresent(reason -> risks.add(Risk.NO_FAILOVER));
-            lastAcknowledger()
-                    .filter(reason -> mayDegrade())
-                    .ifPresent(reason -> risks.add(Risk.FEWER_ACKNOWLEDGEMENTS));
+            shortfall().filter(verdict -> mayDegrade()).ifPresent(verdict -> {
+                risks.add(Risk.FEWER_ACKNOWLEDGEMENTS);
+                // Without any acknowledgement, a failover cannot rule out a loss.
+                if (verdict.availableCount() == 0
+                        && durability().toleratedLoss() == DurabilityPolicy.ToleratedLoss.NONE) {
+                    risks.add(Risk.NO_FAILOVER);
+                }
+            });
         }
         return risks;
     }
@@ -99,6 +104,13 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
     }
 
     private Optional<String> lastAcknowledger() {
+        return shortfall()
+                .map(verdict -> "commits need " + Plurals.of(verdict.neededCount(), "acknowledging replica")
+                        + ", and without " + server + " there would be " + verdict.availableCount() + "; " + remedy());
+    }
+
+    /** Empty if commits do not depend on the server. */
+    private Optional<SemiSyncVerdict> shortfall() {
         Set<InstanceKey> absent = new TreeSet<>(unavailable);
         absent.add(server);
         return cluster.primary()
@@ -107,9 +119,7 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
                 .filter(semiSync ->
                         semiSync.acknowledging().stream().map(Member::key).anyMatch(server::equals))
                 .map(semiSync -> SemiSyncVerdict.forPlannedAbsence(absent, semiSync))
-                .filter(verdict -> !verdict.canCommit())
-                .map(verdict -> "commits need " + Plurals.of(verdict.neededCount(), "acknowledging replica")
-                        + ", and without " + server + " there would be " + verdict.availableCount() + "; " + remedy());
+                .filter(verdict -> !verdict.canCommit());
     }
 
     private String remedy() {

@@ -1,6 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -156,11 +157,16 @@ public final class DurabilityRules {
 
     /**
      * After a takeover, an outdated probe of the new primary makes both servers look like co-primaries. So both must
-     * have been probed since the server's last recovery.
+     * have been probed since the server's last recovery, and that recovery must have removed the server's old source.
      */
     private static boolean isConfirmedCoPrimary(ServerFacts facts, Topology topology) {
         Optional<Member> server = topology.member(facts.key()).filter(Member::isCoPrimary);
-        if (server.isEmpty()) {
+        if (server.isEmpty()
+                || facts.reachableInstance(facts.key())
+                        .filter(Instance::isReplica)
+                        .isEmpty()
+                || DerivedIntents.changing(facts.state(), facts.statuses(), facts.key())
+                        .isPresent()) {
             return false;
         }
         Instant lastRecoveryEnd = facts.state().recoveries().involving(facts.key()).stream()

@@ -27,6 +27,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.util.EnumSet;
@@ -203,18 +204,26 @@ public record ReplicaRepair(
     /** MariaDB rejects a replica that is ahead of its source. An intermediate source fetches again what it has lost in a restart. */
     private Optional<Refusal> checkIoError(Topology topology, Instance replica) {
         StoppedThreads stopped = StoppedThreads.of(replica);
-        Instance intermediate = topology.member(source)
-                .flatMap(Member::instance)
-                .filter(Instance::isReplica)
-                .orElse(null);
-        if (intermediate == null
+        Instance server = topology.member(source).flatMap(Member::instance).orElse(null);
+        if (server == null
                 || !stopped.isPositionRejected()
                 || !replica.usesMariaDbGtid()
-                || replica.gtid().hasErrant()) {
+                || replica.gtid().hasErrant()
+                || !(server.isReplica() || hasCaughtUpBeforePromotion(server, replica))) {
             return stopped.lastingIoError().map(ReplicaRepair::lasting);
         }
-        return retrievedButMissingOn(intermediate, replica)
+        return retrievedButMissingOn(server, replica)
                 .flatMap(missing -> waitBecause("its source " + source + " has not caught up with it"));
+    }
+
+    /** Only another server's transactions count, because a primary may have reused the GTIDs of its own. */
+    private static boolean hasCaughtUpBeforePromotion(Instance primary, Instance replica) {
+        return primary.gtid().binlogState().orElse(null) instanceof MariaDbGtidSet logged
+                && LostTransactions.receivedGtids(replica).orElse(null) instanceof MariaDbGtidSet received
+                && !received.isEmpty()
+                && logged.withoutServers(Set.of(primary.serverId()))
+                        .notProvablyContained(received)
+                        .isEmpty();
     }
 
     /** A replica skips the transactions to which a restarted source has given GTIDs that the replica already has. */
@@ -274,14 +283,39 @@ public record ReplicaRepair(
 
     /** The primary may fail before the replica has fetched the commits again that only this replica acknowledged. */
     private Optional<Refusal> checkNotOnlyAcknowledger(Topology topology, Instance replica) {
-        boolean isAppliedOnAReplica = topology.members().stream()
-                .filter(member -> member.isLastCheckValid() && !member.key().equals(primary))
+        List<Member> replicas = topology.members().stream()
+                .filter(member -> !member.key().equals(primary))
+                .toList();
+        boolean isAppliedOnAReplica = replicas.stream()
+                .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(server -> retrievedButMissingOn(server, replica).isEmpty());
-        return isAppliedOnAReplica || !replica.semiSync().replicaEnabled()
-                ? Optional.empty()
-                : waitBecause("starting it would discard relay logs with acknowledged commits that no replica has"
-                        + " applied");
+        if (isAppliedOnAReplica || !replica.semiSync().replicaEnabled()) {
+            return Optional.empty();
+        }
+        String reason = "starting it would discard relay logs with acknowledged commits that no replica has applied";
+        boolean mayBeAppliedLater = replicas.stream()
+                .filter(member -> !member.key().equals(key))
+                .anyMatch(member -> !member.isLastCheckValid()
+                        || member.isReplicating()
+                        || member.instance()
+                                .filter(ReplicaRepair::canBeRestarted)
+                                .isPresent());
+        return mayBeAppliedLater
+                ? waitBecause(reason)
+                : Optional.of(lasting(reason + "; the primary has them, so start-replica fetches them again"));
+    }
+
+    private static boolean canBeRestarted(Instance server) {
+        if (!server.isReplica()) {
+            return false;
+        }
+        StoppedThreads stopped = StoppedThreads.of(server);
+        boolean holdsUnappliedCommits = server.semiSync().replicaEnabled()
+                && retrievedButMissingOn(server, server).isPresent();
+        return !stopped.isDeliberate()
+                && stopped.lastingSqlError().or(stopped::lastingIoError).isEmpty()
+                && !(holdsUnappliedCommits && stopped.threads().equals(Optional.of(Threads.BOTH)));
     }
 
     private static Optional<Refusal> checkHasRetrieved(Instance primary, Instance replica) {

@@ -9,7 +9,6 @@ import io.quorate.control.act.operations.plan.SingleServerOperation;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
@@ -17,6 +16,7 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -33,8 +33,23 @@ final class SemiSyncReplicaRule {
         return facts.latestValidObservation()
                 .filter(SemiSyncReplicaRule::isApplierBlocked)
                 .flatMap(observation -> facts.topology())
-                .filter(cluster -> isAllowed(facts, cluster) && isSourceSemiSyncUnneeded(facts.key(), cluster))
-                .map(cluster -> repair(facts.key()));
+                .filter(cluster -> isAllowed(facts, cluster))
+                .flatMap(cluster -> Optional.of(new Repair(facts.key(), replicasLeftBehind(facts, cluster)))
+                        .filter(operation -> operation.isSourceSemiSyncUnneeded(cluster)))
+                .map(SemiSyncReplicaRule::repair);
+    }
+
+    /** The replicas that this server had as the primary, and that belong below its successor. */
+    private static List<InstanceKey> replicasLeftBehind(ServerFacts facts, Topology cluster) {
+        return cluster.replicasOf(facts.key()).stream()
+                .filter(replica -> !replica.isLastCheckValid())
+                .map(Member::key)
+                .filter(replica -> facts.statuses()
+                        .of(replica)
+                        .filter(status ->
+                                status.isUnresolved() && status.failed().equals(facts.key()))
+                        .isPresent())
+                .toList();
     }
 
     private static boolean isAllowed(ServerFacts facts, Topology cluster) {
@@ -47,18 +62,19 @@ final class SemiSyncReplicaRule {
                 // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
                 // them as successful.
                 && !facts.statuses().isFenced(facts.key())
-                // A job that has restarted the server waits for it to catch up.
+                // A job that has restarted the server waits for it to catch up, and a failover waits to repoint it.
                 && cluster.member(facts.key())
                         .filter(member -> !member.annotations().isInMaintenanceAt(facts.now())
                                 && member.downtimeAt(facts.now())
-                                        .map(Downtime::isSetByJob)
+                                        .map(downtime -> downtime.isSetByJob() || downtime.isLostInRecovery())
                                         .orElse(true))
                         .isPresent();
     }
 
-    private static ServerRepair repair(InstanceKey key) {
+    private static ServerRepair repair(Repair operation) {
+        InstanceKey key = operation.key();
         return new ServerRepair.RunOperation(
-                new Repair(key),
+                operation,
                 "ReplicaWaitsForSemiSync",
                 RETRY_DELAY,
                 new ServerRepair.LogMessages(
@@ -68,17 +84,6 @@ final class SemiSyncReplicaRule {
                         "Source-side semi-sync stays enabled on replica " + key,
                         "Failed to disable source-side semi-sync on replica " + key + "; retrying"),
                 Optional.empty());
-    }
-
-    /**
-     * Whether the server is not a co-primary and has no semi-sync replica of its own. A semi-sync replica counts even
-     * while it is disconnected.
-     */
-    private static boolean isSourceSemiSyncUnneeded(InstanceKey key, Topology topology) {
-        return !topology.isAncestor(key, key)
-                && topology.replicasOf(key).stream()
-                        .flatMap(replica -> replica.instance().stream())
-                        .noneMatch(replica -> replica.semiSync().replicaEnabled());
     }
 
     /**
@@ -96,7 +101,19 @@ final class SemiSyncReplicaRule {
     }
 
     /** Disables source-side semi-sync, if a new probe shows that the applier is still blocked. */
-    private record Repair(InstanceKey key) implements SingleServerOperation {
+    private record Repair(InstanceKey key, List<InstanceKey> ignoredReplicas) implements SingleServerOperation {
+
+        /**
+         * Whether the server is not a co-primary and has no semi-sync replica of its own. A semi-sync replica counts even
+         * while it is disconnected.
+         */
+        boolean isSourceSemiSyncUnneeded(Topology topology) {
+            return !topology.isAncestor(key, key)
+                    && topology.replicasOf(key).stream()
+                            .filter(replica -> !ignoredReplicas.contains(replica.key()))
+                            .flatMap(replica -> replica.instance().stream())
+                            .noneMatch(replica -> replica.semiSync().replicaEnabled());
+        }
 
         private SwitchSemiSync disableOperation() {
             return new SwitchSemiSync(key, Step.SetSemiSync.Side.SOURCE, false);
@@ -126,7 +143,7 @@ final class SemiSyncReplicaRule {
                     .member(key)
                     .filter(member -> isApplierBlocked(member.observation()))
                     .isPresent();
-            return isStillBlocked && isSourceSemiSyncUnneeded(key, planContext.topology())
+            return isStillBlocked && isSourceSemiSyncUnneeded(planContext.topology())
                     ? disableOperation().plan(planContext)
                     : Refusal.of(
                             RefusalCode.TOPOLOGY_CHANGED,

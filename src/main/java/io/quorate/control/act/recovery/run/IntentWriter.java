@@ -115,6 +115,14 @@ public final class IntentWriter {
         }
     }
 
+    /** Records a replica that cannot be read, and was running below the given source. An existing entry is kept. */
+    public void addUnread(InstanceKey key, InstanceKey source) {
+        if (intent.server(key).isEmpty() && earlier.server(key).isEmpty()) {
+            intent = intent.with(
+                    key, ServerIntent.derived(request.uid(), kind, Optional.of(source), ServerIntent.Threads.BOTH));
+        }
+    }
+
     /** Does nothing if the server has no entry. */
     public void update(InstanceKey key, UnaryOperator<ServerIntent> change) {
         intent.server(key).ifPresent(entry -> intent = intent.with(key, change.apply(entry)));

@@ -11,11 +11,14 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
@@ -92,7 +95,14 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                     reports.add(report);
                     return report;
                 });
-        List<NextAction> actions = context.tasks().inParallel(servers, key -> converge(loop, key, intent));
+        Set<InstanceKey> startedByHand = new ConcurrentSkipListSet<>();
+        List<NextAction> actions =
+                context.tasks().inParallel(servers, key -> converge(loop, key, intent, startedByHand));
+        if (!startedByHand.isEmpty()) {
+            startedByHand.forEach(
+                    key -> context.intent().update(key, entry -> entry.withThreads(ServerIntent.Threads.BOTH)));
+            context.intent().proposeAdditions();
+        }
         Map<InstanceKey, String> waiting = new TreeMap<>();
         Map<InstanceKey, String> givenUp = new TreeMap<>();
         for (int i = 0; i < servers.size(); i++) {
@@ -116,7 +126,9 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                         .or(() -> waiting.isEmpty() ? Optional.empty() : guard.awaitDecision(context.tasks())));
     }
 
-    private NextAction converge(ConvergenceLoop loop, InstanceKey key, ClusterIntent intent) {
+    /** @param startedByHand collects the replicas that an operator has started, because the first step may stop them again */
+    private NextAction converge(
+            ConvergenceLoop loop, InstanceKey key, ClusterIntent intent, Set<InstanceKey> startedByHand) {
         if (isUnreachable.test(key)) {
             return new Wait("it is unreachable");
         }
@@ -125,7 +137,18 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
         try {
             return rejection.isPresent()
                     ? new Wait(rejection.get())
-                    : loop.run(key, /* wasStarted= */ false, server -> intent);
+                    : loop.run(
+                            key,
+                            /* wasStarted= */ false,
+                            server -> {
+                                ServerIntent entry = intent.server(key).orElseThrow();
+                                if (entry.isStartedByHand(server)) {
+                                    startedByHand.add(key);
+                                }
+                                return startedByHand.contains(key)
+                                        ? intent.with(key, entry.withThreads(ServerIntent.Threads.BOTH))
+                                        : intent;
+                            });
         } catch (ServerException e) {
             return new Wait("it cannot be read: " + e.getMessage());
         }

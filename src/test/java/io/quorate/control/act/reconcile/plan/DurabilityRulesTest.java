@@ -56,13 +56,17 @@ class DurabilityRulesTest {
     }
 
     private Optional<ServerRepair> nextRepair(Topology topology) {
+        return nextRepair(topology, Map.of());
+    }
+
+    private Optional<ServerRepair> nextRepair(Topology topology, Map<InstanceKey, Observation> latestObservations) {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
                 RecoveryPolicy.DEFAULT, new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
         ServerFacts facts = new ServerFacts(
                 DB1,
                 log.state(),
                 log.state().recoveries().serverStatuses(),
-                Map.of(),
+                latestObservations,
                 server -> topology.member(server).map(member -> topology),
                 PoliciesFixtures.uniform(policy),
                 Duration.ofHours(1),
@@ -71,6 +75,23 @@ class DurabilityRulesTest {
                 Map.of(),
                 Topologies.NOW);
         return DurabilityRules.nextRepair(facts);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            db1 co-primary=db2; + db2 ACK | true
+            db1 primary; + db2 ACK        | false
+            """)
+    void aCoPrimaryLosesItsRecordOnlyIfItsLatestProbeStillShowsASource(String latest, boolean isRemoved) {
+        log.propose(new MetadataChange.PutTag(
+                DB1, Acknowledgers.TAG, Acknowledgers.of(List.of(key("db2")), 1).toTag()));
+
+        Optional<ServerRepair> repair = nextRepair(
+                parse("db1 co-primary=db2; + db2 ACK"),
+                Map.of(DB1, parse(latest).member(DB1).orElseThrow().observation()));
+
+        assertThat(repair.filter(ServerRepair.RemoveTag.class::isInstance).isPresent())
+                .isEqualTo(isRemoved);
     }
 
     @ParameterizedTest

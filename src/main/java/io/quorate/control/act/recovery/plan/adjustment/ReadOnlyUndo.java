@@ -16,6 +16,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Restarts;
@@ -34,9 +35,14 @@ import java.util.stream.Stream;
  *
  * @param candidates the servers that may have been made writable
  * @param formerReplicas an operator may have promoted one of these, which is then no longer in the primary's topology
+ * @param mayWriteWithSource whether a candidate may have become writable before its source was removed, as in a takeover
  */
 public record ReadOnlyUndo(
-        InstanceKey primary, PendingUndo undo, List<InstanceKey> candidates, List<InstanceKey> formerReplicas) {
+        InstanceKey primary,
+        PendingUndo undo,
+        List<InstanceKey> candidates,
+        List<InstanceKey> formerReplicas,
+        boolean mayWriteWithSource) {
 
     /**
      * @param attempts the ended failovers and takeovers of the primary since it was set read-only
@@ -57,7 +63,8 @@ public record ReadOnlyUndo(
                 attempts.stream()
                         .flatMap(attempt -> attempt.failure().replicas().stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                attempts.stream().anyMatch(attempt -> attempt.kind() != RecoveryKind.PRIMARY));
     }
 
     public ReadOnlyUndo withFurtherCandidates(Collection<InstanceKey> servers) {
@@ -65,7 +72,8 @@ public record ReadOnlyUndo(
                 primary,
                 undo,
                 Stream.concat(candidates.stream(), servers.stream()).distinct().toList(),
-                formerReplicas);
+                formerReplicas,
+                mayWriteWithSource);
     }
 
     /** Tells the operator what Quorate is waiting for. */
@@ -135,7 +143,8 @@ public record ReadOnlyUndo(
 
     /**
      * Why a failover that has ended may not be completed now. It may be if its candidate has all of the primary's transactions
-     * and further ones, neither server has restarted or takes writes, and no third server has left the topology.
+     * and further ones, neither server takes writes, and no third server has left the topology. The resumed failover
+     * judges a restart of the candidate.
      */
     public Optional<Refusal> checkCompletion(InstanceKey candidate, PlanContext planContext) {
         return requireUnchangedPrimary(planContext)
@@ -147,7 +156,6 @@ public record ReadOnlyUndo(
                                         && otherRoots(planContext).allMatch(candidate::equals),
                                 "the roles of the servers have changed since the failover"))
                         .check(ReadOnlyUndo::checkTakesNoWrites)
-                        .check(successor -> checkNotRestarted(candidate, planContext))
                         .check(successor -> checkHasAllOf(successor, server))
                         .check(successor -> refuseUnless(
                                 !hasAll(server, successor.gtid().executed()), candidate + " has taken no writes"))
@@ -186,21 +194,34 @@ public record ReadOnlyUndo(
     }
 
     /** The candidate's replicas may hold commits that the candidate has lost in a restart. */
-    private static Optional<Refusal> checkUnused(InstanceKey candidate, Instance primary, PlanContext planContext) {
+    private Optional<Refusal> checkUnused(InstanceKey candidate, Instance primary, PlanContext planContext) {
         return planContext
                 .requireReachable(candidate)
                 .check(ReadOnlyUndo::checkTakesNoWrites)
-                .check(server -> checkHasAllOf(primary, server))
-                .check(server -> planContext.replicasOf(candidate).stream()
-                        .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
-                        .map(received ->
-                                UnreplicatedTransactions.writtenBy(received, server.serverUuid(), server.serverId()))
-                        .flatMap(written -> refuseUnless(
-                                written.isEmpty() || hasAll(primary, Optional.of(written)),
-                                "a replica has transactions of " + candidate + " that " + primary.key() + " lacks")
-                                .stream())
-                        .findFirst())
+                .check(server -> isUnpromotedReplica(server) ? Optional.empty() : checkHasAllOf(primary, server))
+                .check(server -> isUnpromotedReplica(server)
+                        ? Optional.empty()
+                        : planContext.replicasOf(candidate).stream()
+                                .flatMap(
+                                        replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
+                                .map(received -> UnreplicatedTransactions.writtenBy(
+                                        received, server.serverUuid(), server.serverId()))
+                                .flatMap(written -> refuseUnless(
+                                        written.isEmpty() || hasAll(primary, Optional.of(written)),
+                                        "a replica has transactions of " + candidate + " that " + primary.key()
+                                                + " lacks")
+                                        .stream())
+                                .findFirst())
                 .refusal();
+    }
+
+    /** A failover removes its candidate's source first, so any extra transactions of this server are older errant ones. */
+    private boolean isUnpromotedReplica(Instance candidate) {
+        return !mayWriteWithSource
+                && candidate
+                        .channel()
+                        .filter(channel -> channel.source().equals(primary))
+                        .isPresent();
     }
 
     private static Optional<Refusal> checkHasAllOf(Instance server, Instance other) {

@@ -16,6 +16,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
 import java.util.ArrayList;
@@ -59,6 +60,10 @@ final class Attachment {
     }
 
     private NextAction attachOldPrimary() {
+        if (SemiSyncVerdict.blocksApplier(server) && server.semiSync().sourceClients() == 0) {
+            // A restart has brought the setting back, and STOP REPLICA would wait for the applier.
+            return Run.first(new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, false));
+        }
         // Attaching it again would discard its relay logs, which may hold the only copy of a commit that it
         // acknowledged.
         if (!server.semiSync().sourceEnabled()

@@ -102,7 +102,7 @@ final class SourceMove {
             return moveBelowUnreachableTarget();
         }
         NextAction action = target == null
-                ? new Wait(wanted + " is unreachable")
+                ? followUnreachableSuccessor()
                 : findObstacle(target).orElseGet(() -> repoint(target));
         if (!entry.isOfFailover()) {
             return action instanceof Run || input.others().isFenced(channel.source()) ? action : threads.before(action);
@@ -113,6 +113,31 @@ final class SourceMove {
         return mustStopReceiving && channel.ioThread() != ThreadState.STOPPED
                 ? Run.first(stop(Step.Threads.IO))
                 : action;
+    }
+
+    /**
+     * A successor that has failed just after its promotion can be replaced only by its own replicas. A later return is not
+     * moved, because the successor may have taken writes for a long time.
+     */
+    private NextAction followUnreachableSuccessor() {
+        boolean hasNothingToLose = input.intent()
+                .required()
+                .flatMap(required -> LostTransactions.receivedGtids(input.server())
+                        .filter(required.set()::contains)
+                        .flatMap(received ->
+                                input.server().gtid().executed().filter(executed -> executed.contains(received))))
+                .isPresent();
+        if (!input.isInRecovery()
+                || !entry.isOfFailover()
+                || !channel.usesGtid()
+                || !hasNothingToLose
+                || input.blockage().isPresent()) {
+            return new Wait(wanted + " is unreachable");
+        }
+        List<Step> steps = new ArrayList<>(List.of(
+                stop(Step.Threads.BOTH), Step.ChangeSource.byGtid(key, channel.name(), wanted, channel.gtidMode())));
+        semiSyncStep().ifPresent(steps::add);
+        return threads.after(steps, channel.name(), wanted);
     }
 
     /**
@@ -194,9 +219,17 @@ final class SourceMove {
                 .map(extra -> extra.<GtidSet>fold(
                         oracle -> oracle.subtract(UnreplicatedTransactions.writtenBy(
                                         oracle, server.serverUuid(), server.serverId()))
-                                .subtract(input.others().errantGtids(key).orElseGet(OracleGtidSet::empty)),
+                                .subtract(input.others().errantGtids(key).orElseGet(OracleGtidSet::empty))
+                                .subtract(writtenByIntermediateSource(oracle)),
                         mariaDb -> mariaDb.withoutServers(Set.of(server.serverId()))))
                 .filter(extra -> !extra.isEmpty());
+    }
+
+    /** A replica's own writes are errant, so no other source will ever catch up with them. */
+    private GtidSet writtenByIntermediateSource(OracleGtidSet transactions) {
+        return entry.kind() == RecoveryKind.INTERMEDIATE_SOURCE && hasPreviousSource()
+                ? UnreplicatedTransactions.writtenBy(transactions, channel.sourceUuid(), 0)
+                : OracleGtidSet.empty();
     }
 
     private NextAction repoint(Instance target) {

@@ -79,12 +79,7 @@ record ThreadStart(ConvergenceInput input) {
     /** A failover starts both threads of a repointed replica, unless an operator had stopped its I/O thread. */
     private ServerIntent.Threads wantedThreads(InstanceKey source) {
         ServerIntent entry = input.entry();
-        boolean isStartedByHand = entry.isStoppedReplica()
-                && input.server()
-                        .channel()
-                        .map(ServerIntent.Threads::startedIn)
-                        .equals(Optional.of(ServerIntent.Threads.BOTH));
-        if (isStartedByHand) {
+        if (entry.isStartedByHand(input.server())) {
             return ServerIntent.Threads.BOTH;
         }
         if (!entry.isOfFailover() || isPreviousSource(source)) {

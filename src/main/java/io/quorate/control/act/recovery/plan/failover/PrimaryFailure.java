@@ -279,7 +279,7 @@ public record PrimaryFailure(
     }
 
     /** The replica's most recently read position. */
-    ReplicaPosition latestPosition(Instance replica) {
+    public ReplicaPosition latestPosition(Instance replica) {
         return reprobedPositions.getOrDefault(replica.key(), ReplicaPosition.of(replica));
     }
 

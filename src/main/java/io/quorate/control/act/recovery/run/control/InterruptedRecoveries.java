@@ -19,11 +19,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -81,7 +81,7 @@ public final class InterruptedRecoveries {
     // These collections are keyed by recovery UID, and are cleared when this node becomes the leader again.
     private final Map<String, Instant> firstSeenAt = new HashMap<>();
     private final Map<String, Instant> endProposedAt = new HashMap<>();
-    private final Set<String> uidsWithStartedHooks = new HashSet<>();
+    private final Set<String> uidsWithStartedHooks = ConcurrentHashMap.newKeySet();
 
     private long epoch = -1;
     private Instant leaderSince = Instant.MIN;
@@ -227,7 +227,7 @@ public final class InterruptedRecoveries {
         }
         Duration delay = isNodeAlive.test(recovery.node()) ? HOOK_DELAY_IF_NODE_ALIVE : HOOK_DELAY_IF_NODE_DEAD;
         if (!now.isBefore(leaderSince.plus(delay)) && uidsWithStartedHooks.add(recovery.uid())) {
-            runner.runPendingHooks(recovery);
+            runner.runPendingHooks(recovery, () -> uidsWithStartedHooks.remove(recovery.uid()));
         }
     }
 

@@ -53,19 +53,23 @@ public final class PostHooks {
     /**
      * Runs all post-recovery hooks of a recovery whose node stopped before it recorded their completion. A hook may
      * therefore run twice. Blocks.
+     *
+     * @param onInterruption called if this node was not the confirmed leader for long enough to start every hook
      */
-    static void runPending(RecoveryRecord recovery, RecoveryServices services) {
+    static void runPending(RecoveryRecord recovery, RecoveryServices services, Runnable onInterruption) {
         StepJournal journal = new StepJournal(recovery.uid(), services.log(), services.tasks());
         journal.open();
         try {
-            runPending(recovery, services, journal);
+            if (!runAll(recovery, services, journal)) {
+                onInterruption.run();
+            }
         } catch (RuntimeException e) {
             journal.record("the post-recovery hooks could not be run: " + e.getMessage());
         }
         services.tasks().await(journal.flushed());
     }
 
-    private static void runPending(RecoveryRecord recovery, RecoveryServices services, StepJournal journal) {
+    private static boolean runAll(RecoveryRecord recovery, RecoveryServices services, StepJournal journal) {
         LeaderLease lease = LeaderLease.acquire(services.log());
         RecoveryRecord.Result result = recovery.result().orElseThrow();
         ClusterPolicy policy = services.policies().of(recovery.failure().clusterName());
@@ -76,8 +80,8 @@ public final class PostHooks {
                         + services.node() + ", so some may run twice");
         RecoveryServices.Hooks hooks = services.hooks().forHookSet(policy.hookSet());
         for (HookPoint point : hookPointsFor(recovery.kind(), result)) {
-            if (lease.rejectionReason().isPresent()) {
-                return;
+            if (lease.awaitDecision(services.tasks()).isPresent()) {
+                return false;
             }
             hooks.run(
                     point,
@@ -89,5 +93,6 @@ public final class PostHooks {
         var unused = services.log()
                 .propose(completion)
                 .exceptionallyCompose(lost -> services.log().propose(completion));
+        return true;
     }
 }

@@ -161,11 +161,11 @@ public final class RecoveryRunner {
     }
 
     /** Runs the post-recovery hooks that an earlier leader left pending. Does not block. */
-    void runPendingHooks(RecoveryRecord recovery) {
+    void runPendingHooks(RecoveryRecord recovery, Runnable onInterruption) {
         completionsByUid.put(recovery.uid(), new CompletableFuture<>());
         services.hookExecutor().execute(() -> {
             try {
-                PostHooks.runPending(recovery, services);
+                PostHooks.runPending(recovery, services, onInterruption);
             } finally {
                 release(recovery.uid());
             }

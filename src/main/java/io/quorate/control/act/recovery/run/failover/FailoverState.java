@@ -139,6 +139,9 @@ final class FailoverState {
                 .forEach((key, threads) -> failure.topology()
                         .member(key)
                         .flatMap(Member::instance)
+                        // The diagnosis may predate a move of the replica.
+                        .map(replica -> replica.withChannels(
+                                failure.latestPosition(replica).channels()))
                         .ifPresent(replica -> context.intent().add(replica, threads)));
         context.intent().proposeStop(planned.stoppedReplicas());
     }

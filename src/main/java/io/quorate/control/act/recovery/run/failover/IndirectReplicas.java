@@ -10,12 +10,15 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Brings the replicas of a replica into a failover once that replica is lost. They may hold its last transactions. */
@@ -100,5 +103,36 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
                     .ifPresent(channel -> context.intent().add(server, ServerIntent.Threads.startedIn(channel)));
         }
         context.intent().proposeAdditions();
+    }
+
+    /** A replica that a takeover has moved below the failed primary may have failed before a probe showed its new source. */
+    void addUnseenMovesToIntent() {
+        InstanceKey failed = state.failure.failed();
+        RecoveryRecord takeover = context.services().log().state().recoveries().involving(failed).stream()
+                .filter(recovery -> recovery.isPlanned() && recovery.successor().equals(Optional.of(failed)))
+                .max(Comparator.comparing(RecoveryRecord::id))
+                .orElse(null);
+        if (takeover == null) {
+            return;
+        }
+        Instant endedAt = takeover.ended().orElse(Instant.MAX);
+        List<InstanceKey> unseen = takeover.intent().stream()
+                .flatMap(intent -> intent.stoppedReplicas().stream())
+                .flatMap(key -> state.failure.topology().member(key).stream())
+                .filter(member -> !member.isLastCheckValid()
+                        && member.observation()
+                                .lastSeen()
+                                .filter(endedAt::isAfter)
+                                .isPresent()
+                        && member.channel()
+                                .filter(channel -> channel.source()
+                                        .equals(takeover.failure().key()))
+                                .isPresent())
+                .map(Member::key)
+                .toList();
+        if (!unseen.isEmpty()) {
+            unseen.forEach(key -> context.intent().addUnread(key, failed));
+            context.intent().proposeAdditions();
+        }
     }
 }

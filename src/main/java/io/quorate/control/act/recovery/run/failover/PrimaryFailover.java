@@ -26,9 +26,11 @@ import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
+import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -362,7 +364,9 @@ public final class PrimaryFailover implements Procedure {
         CompletionStage<List<String>> unmeasuredServerCheck =
                 new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
 
-        new IndirectReplicas(context, planner, state).addToIntent(candidate.key());
+        IndirectReplicas indirectReplicas = new IndirectReplicas(context, planner, state);
+        indirectReplicas.addToIntent(candidate.key());
+        indirectReplicas.addUnseenMovesToIntent();
         ProcedureResult repointResult = new Repointing(context, planner, state, candidate).run();
         state.tagResetCandidates();
         LossReport losses = new LossReport(context, state.failure, candidate);
@@ -407,6 +411,7 @@ public final class PrimaryFailover implements Procedure {
         InstanceKey primary = intentWriter.current().primary();
         boolean isReplaced = !primary.equals(state.failure.failed());
         if (isReplaced) {
+            listUnreachableReplicas();
             state.publish(primary, Optional.empty());
             state.progress.lostReplicas().remove(primary);
         }
@@ -421,6 +426,20 @@ public final class PrimaryFailover implements Procedure {
                                 primary, HookContexts.aliasOf(request.topology().member(primary)))
                         : state.progress.failureResult(),
                 interruption);
+    }
+
+    /** The interrupted attempt has published its successor, but has not recorded the replicas that it could not reach. */
+    private void listUnreachableReplicas() {
+        InstanceKey failed = state.failure.failed();
+        for (Member replica : state.failure.topology().replicasOf(failed)) {
+            if (!replica.isLastCheckValid()
+                    && intentWriter.current().server(replica.key()).isEmpty()) {
+                state.progress.addLostReplica(replica.key(), "it is unreachable");
+                if (ReplicaMoves.isHung(replica)) {
+                    intentWriter.addUnread(replica.key(), failed);
+                }
+            }
+        }
     }
 
     /** Returns why the steps were interrupted, if they were. */

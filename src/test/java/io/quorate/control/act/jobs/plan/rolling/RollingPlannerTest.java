@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.control.act.jobs.plan.ClusterPlan;
 import io.quorate.control.act.jobs.plan.ClusterSnapshot;
 import io.quorate.control.act.jobs.plan.SpareServerCheck.Risk;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
+import io.quorate.control.diagnose.policy.PoliciesFixtures;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.jobs.JobKind;
@@ -28,15 +32,13 @@ class RollingPlannerTest {
     }
 
     private static ClusterPlan plan(String servers, Map<String, String> parameters) {
+        return plan(servers, parameters, ClusterPolicy.DEFAULT);
+    }
+
+    private static ClusterPlan plan(String servers, Map<String, String> parameters, ClusterPolicy policy) {
         Topology topology = Topologies.parse(servers);
         ClusterSnapshot cluster = new ClusterSnapshot(
-                "id",
-                "shop",
-                topology,
-                topology.primary().orElseThrow(),
-                ClusterPolicy.DEFAULT,
-                List.of(),
-                Topologies.NOW);
+                "id", "shop", topology, topology.primary().orElseThrow(), policy, List.of(), Topologies.NOW);
         return new RollingPlanner().plan(request(parameters), cluster);
     }
 
@@ -132,6 +134,27 @@ class RollingPlannerTest {
                         .map(step -> step.server().host())
                         .collect(Collectors.joining(" ")))
                 .isEqualTo(expectedHosts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE,true", "POSSIBLE,false"})
+    void theOnlyAcknowledgerTakesTheFailoverWithItIfAPossibleLossIsRefused(
+            DurabilityPolicy.ToleratedLoss toleratedLoss, boolean isRuledOut) {
+        RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
+                RecoveryPolicy.DEFAULT,
+                new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS_CROSS_DC, 1, false, toleratedLoss, false));
+
+        ClusterPlan plan = plan("""
+                db1 primary dc=east semi-sync-active semi-sync-timeout=50d clients=1
+                + db2 dc=west semi-sync-replica
+                + db3 dc=east
+                """, Map.of(), PoliciesFixtures.uniform(policy).of("id"));
+
+        assertThat(plan.steps())
+                .filteredOn(
+                        step -> step.server().host().equals("db2") && Risk.FEWER_ACKNOWLEDGEMENTS.isAcceptedBy(step))
+                .isNotEmpty()
+                .allMatch(step -> Risk.NO_FAILOVER.isAcceptedBy(step) == isRuledOut);
     }
 
     @ParameterizedTest
