@@ -3,6 +3,7 @@ package io.quorate.model;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Optional;
 
 /**
@@ -86,6 +87,11 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
                         .executed()
                         .filter(executed -> executed.contains(missing))
                         .isPresent();
+    }
+
+    /** The missing GTIDs that the server had assigned itself, and so may assign again to its next local write. */
+    public GtidSet reusableBy(Instance server) {
+        return UnreplicatedTransactions.writtenBy(missing, server.serverUuid(), server.serverId());
     }
 
     /** The value of {@link #TAG} that records this gap. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripted cases of erasures. {@link ErasureChecks} also judges each erasure, as it does in the seeds. */
 class ErasureTest {
@@ -239,6 +240,30 @@ class ErasureTest {
 
             assertThat(sim.server("db3").skippedWritesOf(sim.server("db1"))).isNotEmpty();
             assertThat(sim.tags("db3").keySet()).containsAnyOf(PendingCopy.TAG, ReplicationGap.TAG);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aLocalWriteThatTakesTheGtidOfAGapIsExported(int secondsBeforeRebuild) {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2", "db3");
+            sim.faults().beforeStatement(RoleChangeScript.on("db1", Statement.Kind.START_REPLICATION), () -> {
+                sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                    sim.faults().kill("db1");
+                    sim.faults().restart("db1", /* isWritable= */ false, 1);
+                });
+            });
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.await("the gap", () -> sim.tags("db1").containsKey(ReplicationGap.TAG));
+            sim.sleep(Duration.ofSeconds(20));
+            stop(sim, "db1");
+            sim.faults().writeErrantTransaction("db1");
+            sim.sleep(Duration.ofSeconds(secondsBeforeRebuild).plusMillis(100));
+
+            assertDone(operator.rebuild("db1", "db2", Consent.ERASE));
+
+            assertThat(exports).isNotEmptyDirectory();
         });
     }
 

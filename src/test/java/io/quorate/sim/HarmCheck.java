@@ -4,6 +4,8 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks {@link Invariant#DO_NO_HARM} for one cluster whose faults have stopped changing. */
 final class HarmCheck {
@@ -51,6 +54,7 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
+                && !isNewPrimaryUnreachableWithoutAcknowledgers()
                 && !hasSuccessorFailedInBlockPeriod()
                 && !isStoppedAcknowledgerUnreachable()
                 && !checked.hasTampering()) {
@@ -74,6 +78,7 @@ final class HarmCheck {
                         && !(server.isApplierBroken()
                                 && !cluster.primary().executed().contains(server.executed()))
                         && !isIndirectReplica(server)
+                        && !hasFollowedReplacedPrimary(server)
                         && !needsManualRejoin(server)
                         && !wasRightlyReplaced(server))
                 .toList();
@@ -113,6 +118,15 @@ final class HarmCheck {
                 .isPresent();
     }
 
+    /** A replica that restarts connects to its old source by itself, and only a person may give up what it receives there. */
+    private boolean hasFollowedReplacedPrimary(SimServer server) {
+        return faults.hadOutage(server, 0)
+                && server.source()
+                        .filter(sim.state().recoveries().serverStatuses()::isFenced)
+                        .isPresent()
+                && !cluster.primary().heldWrites().containsAll(server.heldWrites());
+    }
+
     /**
      * A primary must stay read-only after a failed failover or takeover while it or the candidate cannot be reached, or if it has lost transactions.
      * An undo that had to wait for a server also waits for an operator's restraints.
@@ -130,13 +144,20 @@ final class HarmCheck {
 
     private boolean isUndoWaitingForServer(RecoveryRecord recovery, SimServer primary) {
         long startNanos = Invariants.toSimulatedNanos(recovery.startedAt());
-        boolean isCandidateInDoubt = recovery.intent()
-                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+        Stream<InstanceKey> earlierCandidates = sim.state()
+                .recoveries()
+                .serverStatuses()
+                .findByPrimary(primary.key())
+                .filter(status -> status.role() == ServerStatus.Role.CANDIDATE && status.isFenced())
+                .map(ServerStatus::key);
+        boolean isCandidateInDoubt = Stream.concat(
+                        recovery.intent().flatMap(RecoveryRecord.RecoveryIntent::successor).stream(), earlierCandidates)
                 .map(sim.network()::server)
                 .filter(candidate -> faults.wasImpaired(candidate, startNanos))
                 .filter(candidate -> faults.ongoingOutage(candidate).isPresent()
                         || cluster.operator().hasMaintenance()
                         || sim.state().recoveries().areRecoveriesDisabled())
+                .findAny()
                 .isPresent();
         return recovery.intent().isPresent()
                 && (isCandidateInDoubt
@@ -153,6 +174,17 @@ final class HarmCheck {
                                 .filter(server -> !server.dataCenter().equals(primary.dataCenter()))
                                 .allMatch(server -> faults.ongoingOutage(server).isPresent()
                                         || server.source().isEmpty()));
+    }
+
+    /** Quorate gives a primary further acknowledging replicas only after it has read that primary. */
+    private boolean isNewPrimaryUnreachableWithoutAcknowledgers() {
+        SimServer primary = cluster.primary();
+        return checked.blocksWrites()
+                && primary.isWritable()
+                && faults.ongoingOutage(primary).isPresent()
+                && Acknowledgers.inTags(sim.tags(primary.name()))
+                        .filter(record -> record.servers().size() < record.requiredCount())
+                        .isPresent();
     }
 
     /** {@code RecoveryPeriodBlockSeconds} forbids the failover of a new primary until an operator has acknowledged the last one. */

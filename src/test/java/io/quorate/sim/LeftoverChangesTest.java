@@ -11,7 +11,9 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.model.Downtime;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
@@ -23,6 +25,7 @@ import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -232,7 +235,9 @@ class LeftoverChangesTest {
             sim.addCluster("db1", "db2", "db3");
             script.start();
             Write write = loseCandidateWithAWrite(script);
+            sim.sleep(SEVERAL_PROBES);
 
+            sim.faults().endOutage("db2");
             script.restart("db2", /* isWritable= */ false, 0);
 
             script.awaitCluster("db2", "db3");
@@ -667,6 +672,217 @@ class LeftoverChangesTest {
             sim.faults().restart("db2", /* isWritable= */ false, 0);
 
             script.awaitCluster("db1");
+        });
+    }
+
+    @Test
+    void aResetCandidateThatCannotRejoinIsReportedAsLeftBehind() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().beginOutage("db2", Outage.HANG));
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.faults().endOutage("db2");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db2").source()).isEmpty();
+            assertThat(sim.state().recoveries().serverStatuses().of(sim.key("db2")))
+                    .hasValueSatisfying(
+                            status -> assertThat(status.isLeftBehind()).isTrue());
+        });
+    }
+
+    @Test
+    void aResetCandidateDoesNotTakeOverTheClusterWhileTheSuccessorIsUnreachable() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.MAKE_WRITABLE),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofMillis(4),
+                                            () -> sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES)));
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.state().clusters().findByName("db3:3306")).isPresent();
+
+            sim.faults().endOutage("db3");
+            script.awaitCluster("db3", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRepointThatFailsOnceIsRepeated(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.FAIL);
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void theReplicasOfADeadIntermediateSourceAreNotMovedBelowTheFencedPrimary() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db3");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db3", Outage.POWER_OFF);
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ false, 0));
+            });
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMinutes(2));
+
+            assertThat(sim.server("db4").source()).isNotEqualTo(Optional.of(sim.key("db1")));
+        });
+    }
+
+    @Test
+    void anEarlierDowntimeDoesNotKeepTheOldPrimaryOfATakeoverOut() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            Instant now = sim.clock().instant();
+            sim.commit(new MetadataChange.BeginDowntime(
+                    new Downtime(sim.key("db1"), "dba", "patching", now, now.plus(Duration.ofHours(2)))));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+            script.loseServerAt("db1", Kind.STOP_REPLICATION);
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db1");
+
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @Test
+    void theOldPrimaryRejoinsOnceAHungTargetHasLeftIt() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().beginOutage("db2", Outage.HANG)));
+            sim.faults().beforeStatement(on("db1", Kind.STOP_REPLICATION), () -> {
+                sim.faults().kill("db1");
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(5500), () -> sim.faults().restart("db1", /* isWritable= */ false, 0));
+            });
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(Duration.ofMillis(10_100));
+
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @Test
+    void aReconnectThatStopsAReplicaJustAfterItsMoveStartsItAgain() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            script.start();
+            sim.server("db3").stopReplication(ReplicationThreads.IO);
+
+            sim.commit(new MetadataChange.PutTag(
+                    sim.key("db3"), ReconnectIntent.TAG, new ReconnectIntent(sim.key("db1"), 60, false).text()));
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @Test
+    void aPrimaryIsNotFencedForACandidateThatAResumedFailoverHasFoundUnpromoted() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REQUEST);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                sim.faults().beginOutage("db2", Outage.ISOLATE);
+                                sim.faults().restart("db1", /* isWritable= */ false, 0);
+                            }));
+
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.recoveries())
+                    .allMatch(recovery -> recovery.successor().isEmpty());
+            assertThat(sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")))
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void aTargetThatRestartsDuringItsOwnFailoverIsReopened() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.START_REPLICATION),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofMillis(20),
+                                            () -> sim.faults().kill("db2")));
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(2), values -> true);
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.await(
+                    "the failover",
+                    () -> sim.state().recoveries().running().stream()
+                            .anyMatch(recovery -> recovery.intent()
+                                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                    .isPresent()));
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db1", "db3");
         });
     }
 

@@ -168,12 +168,13 @@ final class RecoveryCheck {
     private boolean wouldHaveEnoughAcknowledgers(List<SimServer> steadyReplicas) {
         boolean isSemiSyncEnforced = cluster.plan().mayAdjustSemiSync()
                 && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
-        if (isSemiSyncEnforced && cluster.hasLeftoverSemiSync()) {
-            // The replicas keep the settings of the earlier durability, under which not all of them acknowledged.
-            return false;
-        }
+        // A failover does not enable unmanaged semi-sync on a replica.
+        List<SimServer> acknowledgers = steadyReplicas.stream()
+                .filter(replica ->
+                        !isSemiSyncEnforced || replica.instance().semiSync().replicaEnabled())
+                .toList();
         return !(checked.blocksWrites() || isSemiSyncEnforced)
-                || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, steadyReplicas));
+                || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, acknowledgers));
     }
 
     private boolean mayBePromoted(SimServer replica) {

@@ -215,7 +215,13 @@ final class StatementChecks implements SimRaft.Listener {
                     .filter(start -> faults.wasImpaired(otherServer, start)
                             || readOnlyBlockedAt.getOrDefault(otherServer, -1L) >= start)
                     .isPresent();
+            // A replica that restarts writable is set read-only once the primary takes writes again.
+            boolean isRestartedReplica =
+                    recovery.filter(running -> running.kind().replacesPrimary()).isEmpty()
+                            && otherServer.isReplicating()
+                            && faults.outages(otherServer).stream().anyMatch(period -> period.restartsWritable);
             if (otherServer != statement.server()
+                    && !isRestartedReplica
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly

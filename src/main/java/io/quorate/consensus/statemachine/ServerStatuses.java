@@ -173,7 +173,15 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                                 .orElse(key),
                         State.REPLACING,
                         at));
-            case REPOINT_PENDING, LOST -> Optional.of(ServerStatus.initial(recovery, key, primary, State.LOST, at));
+            case REPOINT_PENDING -> Optional.of(ServerStatus.initial(recovery, key, primary, State.LOST, at));
+            // After a rollback, the status of the old primary still names the candidate.
+            case LOST ->
+                Optional.of(ServerStatus.initial(
+                        recovery,
+                        key,
+                        primary.equals(key) && recovery.successor().isEmpty() ? failedServer : primary,
+                        State.LOST,
+                        at));
             case FENCED, REJOIN_REFUSED, REJOINED, RELEASED -> Optional.empty();
         };
     }

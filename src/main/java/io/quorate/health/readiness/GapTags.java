@@ -35,6 +35,9 @@ final class GapTags {
      */
     private Map<InstanceKey, Instance> probesWithoutSource = Map.of();
 
+    /** For each server whose tagged gap has its own GTIDs, the last probe that showed the gap to be open. */
+    private Map<InstanceKey, Instance> probesWithOwnGap = Map.of();
+
     /**
      * Returns the tag changes that the latest probes call for. Call with all clusters, once per periodic check.
      *
@@ -43,6 +46,7 @@ final class GapTags {
     synchronized List<MetadataChange> tagChanges(Collection<Topology> clusters, Predicate<Member> hasNewProbe) {
         Map<InstanceKey, GapObservation> nextGapObservations = new HashMap<>();
         Map<InstanceKey, Instance> nextProbesWithoutSource = new HashMap<>();
+        Map<InstanceKey, Instance> nextProbesWithOwnGap = new HashMap<>();
         List<MetadataChange> tagChanges = new ArrayList<>();
         for (Topology topology : clusters) {
             for (Member member : topology.members()) {
@@ -52,6 +56,7 @@ final class GapTags {
                 if (!hasNewProbe.test(member)) {
                     carryOver(member.key(), gapObservations, nextGapObservations);
                     carryOver(member.key(), probesWithoutSource, nextProbesWithoutSource);
+                    carryOver(member.key(), probesWithOwnGap, nextProbesWithOwnGap);
                     continue;
                 }
                 Instance server = member.instance().orElseThrow();
@@ -64,12 +69,18 @@ final class GapTags {
                     nextProbesWithoutSource.put(member.key(), probesWithoutSource.getOrDefault(member.key(), server));
                 }
                 Optional<ReplicationGap> confirmedGap = confirmedGap(member, topology, nextGapObservations);
-                tagChange(member, server, topology, confirmedGap.or(() -> skippedGap))
+                Optional<ReplicationGap> divergence = divergenceByLocalWrite(member, server, nextProbesWithOwnGap);
+                tagChange(
+                                member,
+                                server,
+                                topology,
+                                divergence.or(() -> confirmedGap).or(() -> skippedGap))
                         .ifPresent(tagChanges::add);
             }
         }
         gapObservations = nextGapObservations;
         probesWithoutSource = nextProbesWithoutSource;
+        probesWithOwnGap = nextProbesWithOwnGap;
         return tagChanges;
     }
 
@@ -125,6 +136,33 @@ final class GapTags {
                         .flatMap(source -> source.gtid().executed())
                         .flatMap(sourceGtids -> ReplicationGaps.ofOwnServerId(earlierProbe, sourceGtids)))
                 .filter(gap -> !gap.isFilledOn(server));
+    }
+
+    /**
+     * Replication skips a server's own transactions, and a restore needs a restart. If such a gap closes without a restart or
+     * a new server ID, a local write has reused its GTIDs.
+     */
+    private Optional<ReplicationGap> divergenceByLocalWrite(
+            Member member, Instance server, Map<InstanceKey, Instance> nextProbesWithOwnGap) {
+        ReplicationGap gap = ReplicationGap.fromTag(member.annotations())
+                .filter(tagged -> !tagged.reusableBy(server).isEmpty())
+                .orElse(null);
+        if (gap == null) {
+            return Optional.empty();
+        }
+        if (!gap.isFilledOn(server)) {
+            nextProbesWithOwnGap.put(member.key(), server);
+            return Optional.empty();
+        }
+        Instance earlier = probesWithOwnGap.get(member.key());
+        if (earlier == null
+                || earlier.serverId() != server.serverId()
+                || earlier.uptime().compareTo(server.uptime()) > 0) {
+            return Optional.empty();
+        }
+        // Keep the earlier probe until the tag is stored, because the proposal can fail.
+        nextProbesWithOwnGap.put(member.key(), earlier);
+        return Optional.of(ReplicationGap.diverged());
     }
 
     /**

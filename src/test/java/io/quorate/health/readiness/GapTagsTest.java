@@ -84,6 +84,15 @@ class GapTagsTest {
     }
 
     @Test
+    void aGapOfItsOwnGtidsThatClosesWithoutARestartIsADivergence() {
+        tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42", "gap 0-2-37");
+
+        assertThat(tagChangesWithExistingTag(
+                        MARIADB_PRIMARY + "+ r gtid=0-2-43 binlog-state=0-1-42,0-2-43", "gap 0-2-37"))
+                .containsExactly(putTag("diverged"));
+    }
+
+    @Test
     void theTagStaysWhenOnlyThePositionHasMovedPastTheGap() {
         assertThat(tagChangesWithExistingTag(MARIADB_PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42", "gap 0-2-37"))
                 .isEmpty();

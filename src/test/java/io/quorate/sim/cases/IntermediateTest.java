@@ -163,8 +163,6 @@ class IntermediateTest {
         Simulation.run(sim -> {
             sim.network().hideSessions();
             SimCluster cluster = start(sim, /* hasSibling= */ true, LEAVES);
-            sim.faults().writeErrantTransaction("middle");
-            sim.sleep(Duration.ofSeconds(15));
             sim.faults()
                     .onStatement(
                             statement -> statement.server() == sim.server("low1")
@@ -172,6 +170,7 @@ class IntermediateTest {
                             StatementOutcome.LOSE_REPLY);
             sim.faults().kill("middle");
             cluster.awaitRecovery();
+            sim.faults().kill("sibling");
             sim.sleep(Duration.ofSeconds(40));
 
             sim.faults().restart("middle", /* isWritable= */ false, 0);

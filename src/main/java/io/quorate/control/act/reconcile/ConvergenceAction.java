@@ -229,6 +229,15 @@ final class ConvergenceAction {
                                             ? ServerStatus.Event.REJOINED
                                             : ServerStatus.Event.LOST,
                                     message));
+        } else if (action instanceof NeedsOperator
+                && entry.role() == Role.CANDIDATE
+                && entry.wantedSource().isPresent()
+                && services.log().supports(Formats.V7)
+                && !state().recoveries().serverStatuses().isFenced(key)) {
+            // Without a source and a status, the server would look like a cluster of its own.
+            services.tasks()
+                    .await(new StatusWriter(services.log(), services.tasks())
+                            .commit(recoveryUid, key, ServerStatus.Event.LOST, message));
         } else if (planCount > 0 || !(action instanceof Done)) {
             journal.record(message);
         }

@@ -167,6 +167,9 @@ final class ReplicaReconnect {
                     .restoreNetTimeout(
                             CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
         }
+        if (interruptedIntent.isPresent() && restartAfterMove(interruptedIntent.get())) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
         if (interruptedIntent.isPresent() && !isUnfinished) {
             isUnfinished = interruptedIntent.get().source().equals(source())
                     && channelBefore
@@ -238,6 +241,32 @@ final class ReplicaReconnect {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         return startIoThread();
+    }
+
+    /**
+     * Starts the I/O thread if the reconnect's stop has come just after a move of the replica, which has started both threads.
+     * Returns whether that was the case.
+     */
+    private boolean restartAfterMove(ReconnectIntent intent) throws ServerException {
+        ReplicationChannel moved = replica()
+                .readStatus()
+                .channel(channel.name())
+                .filter(current -> !current.source().equals(intent.source())
+                        && !current.source().isDetached()
+                        && current.ioThread() == ThreadState.STOPPED
+                        && !current.ioError().isPresent()
+                        && current.sqlThread().isRunning())
+                .orElse(null);
+        if (moved == null) {
+            return false;
+        }
+        Permission ofNewSource = Permission.of(log.state().recoveries(), moved.source());
+        isUnfinished = ofNewSource == Permission.DEFERRED
+                || log.state().clusterIntents().changing(key).isPresent();
+        if (!isUnfinished && ofNewSource == Permission.GRANTED) {
+            replica().startReplication(channel.name(), ReplicationThreads.IO);
+        }
+        return true;
     }
 
     private ForcedReconnect.Result startIoThread() throws ServerException {

@@ -20,6 +20,7 @@ import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ClusterIntent;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -285,6 +286,10 @@ public final class LastKnownTopology {
                 .ofPrimary(stored.key())
                 .flatMap(ClusterIntent::required)
                 .flatMap(required -> state.recoveries().recovery(required.recoveryUid()))
+                // A failover of the server itself has taken the required GTIDs over.
+                .flatMap(recovery -> recovery.failure().key().equals(stored.key())
+                        ? latestPromotion(stored.key())
+                        : Optional.of(recovery))
                 .filter(promotion -> !promotion.failure().key().equals(stored.key())
                         && (!stored.profile().channels().isEmpty()
                                 || promotion
@@ -292,6 +297,14 @@ public final class LastKnownTopology {
                                         .filter(stored.seenAt()::isAfter)
                                         .isEmpty()))
                 .map(RecoveryRecord::startedAt);
+    }
+
+    private Optional<RecoveryRecord> latestPromotion(InstanceKey server) {
+        return log.state().recoveries().involving(server).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().isPresent())
+                .max(Comparator.comparing(RecoveryRecord::id))
+                .filter(recovery -> recovery.successor().equals(Optional.of(server)));
     }
 
     private boolean hasTag(InstanceKey server, String name) {

@@ -114,7 +114,8 @@ public final class ClusterIdAssigner {
                 && state.clusterIntents()
                         .changing(member.key())
                         .flatMap(intent -> intent.server(member.key()))
-                        .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE && entry.isRollback())
+                        .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE
+                                && entry.wantedSource().isPresent())
                         .isPresent();
     }
 

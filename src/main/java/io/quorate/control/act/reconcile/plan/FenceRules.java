@@ -154,10 +154,11 @@ public final class FenceRules {
      */
     private boolean hasCandidateStayedReadOnly() {
         InstanceKey candidate = status.primary();
-        return facts.state()
-                        .recoveries()
-                        .recovery(status.recoveryUid())
+        return facts.state().recoveries().endedAttemptsSince(status.key(), status.recoveryId()).stream()
                         .filter(failover -> !failover.wasAbandoned())
+                        .findFirst()
+                        .filter(failover -> failover.successor().isEmpty()
+                                && !facts.statuses().isFenced(candidate))
                         .flatMap(RecoveryRecord::result)
                         .filter(result -> !result.lostReplicas().contains(candidate))
                         .isPresent()

@@ -83,7 +83,11 @@ final class RejoinRules {
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
                 || isAnotherServer(facts, server)
-                || facts.isDowntimedByOperator()
+                || isStillTheSourceOf(facts, status.primary())
+                // A downtime that is older than a takeover was usually begun for it.
+                || (isUnfinishedTakeover
+                        ? facts.hasDowntimeSince(facts.key(), recovery.startedAt())
+                        : facts.isDowntimedByOperator())
                 || primary.filter(member -> acceptsReplicas(member, facts.now()))
                         .isEmpty()) {
             return Optional.empty();
@@ -101,6 +105,14 @@ final class RejoinRules {
                         .filter(ServerStatus::isLeftBehind)
                         .isPresent()
                 && facts.reachableInstance(source).flatMap(Instance::upstream).equals(Optional.of(status.key()));
+    }
+
+    /** The rejoin would be refused for good, although the target of the takeover is about to leave this server. */
+    private static boolean isStillTheSourceOf(ServerFacts facts, InstanceKey primary) {
+        return facts.reachableInstance(primary).flatMap(Instance::upstream).equals(Optional.of(facts.key()))
+                && facts.state().recoveries().involving(primary).stream()
+                        .anyMatch(recovery ->
+                                recovery.isPlanned() && recovery.successor().equals(Optional.of(primary)));
     }
 
     /** A former primary that was restored with all its recorded transactions may be attached, though never erased. */

@@ -283,18 +283,15 @@ public record ReplicaRepair(
 
     /** The primary may fail before the replica has fetched the commits again that only this replica acknowledged. */
     private Optional<Refusal> checkNotOnlyAcknowledger(Topology topology, Instance replica) {
-        List<Member> replicas = topology.members().stream()
-                .filter(member -> !member.key().equals(primary))
-                .toList();
-        boolean isAppliedOnAReplica = replicas.stream()
-                .filter(Member::isLastCheckValid)
+        boolean isAppliedOnAReplica = topology.members().stream()
+                .filter(member -> member.isLastCheckValid() && !member.key().equals(primary))
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(server -> retrievedButMissingOn(server, replica).isEmpty());
         if (isAppliedOnAReplica || !replica.semiSync().replicaEnabled()) {
             return Optional.empty();
         }
         String reason = "starting it would discard relay logs with acknowledged commits that no replica has applied";
-        boolean mayBeAppliedLater = replicas.stream()
+        boolean mayBeAppliedLater = topology.replicasOf(primary).stream()
                 .filter(member -> !member.key().equals(key))
                 .anyMatch(member -> !member.isLastCheckValid()
                         || member.isReplicating()

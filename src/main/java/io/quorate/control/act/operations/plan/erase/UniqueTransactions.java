@@ -7,6 +7,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Optional;
 
@@ -47,7 +48,8 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
     private static boolean hasTransactionsThatSourceLost(Instance source, ErasureFacts facts) {
         Member server = facts.member();
         return ReplicationGap.fromTag(server.annotations())
-                        .filter(gap -> gap.kind() == ReplicationGap.Kind.DIVERGED)
+                        .filter(gap ->
+                                gap.kind() == ReplicationGap.Kind.DIVERGED || hasReusedGtidsOf(gap, facts.server()))
                         .isPresent()
                 || facts.context()
                         .member(source.key())
@@ -59,6 +61,14 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
                                 received.lostBy(source, facts.context().now()))
                         .flatMap(lost -> LostTransactions.reusedGtids(source, lost))
                         .isPresent();
+    }
+
+    /** A local write takes the first of the server's own GTIDs that is free. */
+    private static boolean hasReusedGtidsOf(ReplicationGap gap, Instance server) {
+        GtidSet reusable = gap.reusableBy(server);
+        return reusable instanceof OracleGtidSet own
+                && server.gtid().executed().orElse(null) instanceof OracleGtidSet executed
+                && !own.intersect(executed).isEmpty();
     }
 
     public boolean isEmpty() {

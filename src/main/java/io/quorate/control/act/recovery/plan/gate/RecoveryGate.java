@@ -269,6 +269,18 @@ public final class RecoveryGate {
                     "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence "
                             + ShellWord.of(failure.key()));
         }
+        Optional<ServerStatus> fencedRoot = topology.primary()
+                .filter(root -> kindRule.kind() == RecoveryKind.INTERMEDIATE_SOURCE)
+                .map(root -> gateState.serverStatuses().get(root.key()))
+                .filter(root -> root.isFenced() && root.isLeftBehind());
+        if (fencedRoot.isPresent()) {
+            return Check.fail(
+                    Gate.REPLACED,
+                    "the replicas of " + failure.key() + " would move below the fenced "
+                            + fencedRoot.get().key(),
+                    "",
+                    "relocate them below " + fencedRoot.get().primary());
+        }
         if (status.filter(this::isDemotedButNotAttached).isPresent()) {
             return Check.fail(
                     Gate.REPLACED,

@@ -24,6 +24,7 @@ import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -290,7 +291,7 @@ final class Repointing {
                     .filter(replica -> ReplicaMoves.isHung(replica)
                             || (PendingRestart.isSetOn(replica) && !replica.isLastCheckValid()))
                     .isPresent();
-            if (willReturn || measurement.failures().containsKey(key)) {
+            if (willReturn || measurement.failures().containsKey(key) || isInForcedReconnect(key)) {
                 pendingRetries.put(key, reason);
             } else if (!plan.replicasAhead().contains(key)) {
                 // Do not detach a replica with transactions that the successor lacks. Detaching deletes the relay logs,
@@ -316,7 +317,7 @@ final class Repointing {
                 if (mayUseSemiSync()
                         || failedSteps
                                 .failure()
-                                .filter(step -> step.outcome().isEffectUnknown())
+                                .filter(step -> step.outcome().isEffectUnknown() || isRepeatable(step.step()))
                                 .isPresent()) {
                     pendingRetries.put(failedSteps.key(), failedSteps.describeState());
                 } else {
@@ -324,6 +325,22 @@ final class Repointing {
                 }
             }
         }
+    }
+
+    /** The error may have passed by the next attempt, and a move by GTID needs nothing that only this failover knows. */
+    private static boolean isRepeatable(Step step) {
+        return step instanceof Step.ChangeSource change
+                && change.position().isEmpty()
+                && !change.source().isDetached();
+    }
+
+    /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
+    private boolean isInForcedReconnect(InstanceKey replica) {
+        Map<String, String> tags =
+                context.services().log().state().metadata().tags().get(replica);
+        return tags != null
+                && tags.containsKey(ForcedReconnect.TAG)
+                && !measurement.positions().containsKey(replica);
     }
 
     /** The servers that this failover has not read, or could not finish with, keep their entries in the intent. */
