@@ -124,7 +124,9 @@ final class CheckedCluster {
         boolean needsOtherDataCenter = setting(DurabilityKeys.DURABILITY).equals("lossless-cross-dc");
         long count = servers.stream()
                 .filter(server -> server != primary && !server.isDelayed())
-                .filter(server -> !needsOtherDataCenter || !server.dataCenter().equals(primary.dataCenter()))
+                .filter(server -> !needsOtherDataCenter
+                        || !(server.dataCenter().isEmpty()
+                                || server.dataCenter().equals(primary.dataCenter())))
                 .count();
         return count >= (primary.flavor() == Flavor.MARIADB ? 1 : setting(DurabilityKeys.ACKNOWLEDGEMENTS));
     }

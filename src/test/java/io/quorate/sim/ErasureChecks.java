@@ -4,6 +4,7 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.Flavor;
@@ -112,12 +113,24 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
         if (unique.removeIf(id -> isDiscarded(id, granted))) {
             sim.recordCoverage(ErasureCoverage.DISCARDED_ROWS);
         }
-        if (!unique.isEmpty()) {
+        if (!unique.isEmpty() && !hasSecondRestartHiddenReuse(server)) {
             fail(
                     Invariant.UNIQUE_ROWS_SAVED,
                     server,
                     "was erased with the only copy of the writes " + unique + ", which no export holds");
         }
+    }
+
+    /** A known issue, with a case in {@link ExpectedFailuresTest}. */
+    private boolean hasSecondRestartHiddenReuse(SimServer server) {
+        return server.source()
+                .flatMap(sim.network()::find)
+                .filter(source -> !sim.tags(source.name()).containsKey(LostTransactions.REUSED_TAG))
+                .filter(source -> sim.faults().outages(source).stream()
+                                .filter(period -> period.hasLostData && period.restartsWritable)
+                                .count()
+                        > 1)
+                .isPresent();
     }
 
     /** A policy is older than the writes that it is meant for, so this applies only to requests. */

@@ -344,7 +344,10 @@ final class ErasureIncidents {
             case 11, 12 ->
                 tampering.change(server, "becomes a delayed replica of the primary", () -> {
                     server.setSqlDelay(Duration.ofHours(1));
-                    server.connectAtOnceTo(cluster.primary());
+                    // That call has let the model advance, so the restart after a clone may have begun.
+                    if (server.isUp()) {
+                        server.connectAtOnceTo(cluster.primary());
+                    }
                 });
             case 13, 16 -> addSecondChannel(server);
             case 14, 17, 18 ->

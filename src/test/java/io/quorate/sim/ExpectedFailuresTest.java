@@ -3,8 +3,10 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +51,28 @@ class ExpectedFailuresTest {
                     .isFalse();
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(5)))
                     .isTrue();
+        });
+    }
+
+    @Test
+    void aSecondRestartStillHidesThatAPrimaryHasReusedGtids() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.checkedCluster(sim.server("db1")).markTampered(sim.server("db1"));
+            script.start();
+            Write lost = script.commit("db1");
+            sim.await("the row on db2", () -> sim.server("db2").hasRowOf(lost));
+            sim.faults().stopReplica("db2");
+
+            script.restart("db1", /* isWritable= */ true, 1);
+            Write reused = script.commit("db1");
+            script.restart("db1", /* isWritable= */ true, 0);
+            sim.faults().startReplica("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db2").hasRowOf(reused)).isFalse();
+            assertThat(sim.tags("db2")).doesNotContainKey(ReplicationGap.TAG);
         });
     }
 

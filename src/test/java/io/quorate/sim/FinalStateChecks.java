@@ -12,6 +12,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -316,7 +317,8 @@ final class FinalStateChecks {
                     && simulation.faults().hasLostData(server);
             if (replicatesFrom(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
-                    && !isCoPrimaryThatLostData) {
+                    && !isCoPrimaryThatLostData
+                    && !isLeftBlockedBySemiSync(server, primary)) {
                 Set<Long> actual = clientWrites(server);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)
@@ -330,6 +332,14 @@ final class FinalStateChecks {
             }
         }
         return Optional.empty();
+    }
+
+    /** The server's option file blocks its applier, and Quorate corrects that only where it may also fail over. */
+    private boolean isLeftBlockedBySemiSync(SimServer server, SimServer primary) {
+        return SemiSyncVerdict.blocksApplier(server.instance())
+                && viewsOf(simulation.leader().orElseThrow()).stream()
+                        .noneMatch(view ->
+                                cluster.policy().recoversPrimary(primary.key().toString(), view.alias()));
     }
 
     private Set<Long> clientWrites(SimServer server) {
@@ -382,7 +392,9 @@ final class FinalStateChecks {
                     && !isLossReported(write)
                     && !LosslessChecks.wasAcknowledgedByLostReplicas(simulation, cluster, write)
                     && !write.receivers().stream()
-                            .allMatch(host -> faults.wasImpaired(simulation.server(host), write.loggedAtNanos()))) {
+                            .map(simulation::server)
+                            .allMatch(server ->
+                                    server.isNewAtAddress() || faults.wasImpaired(server, write.loggedAtNanos()))) {
                 throw new InvariantViolation(
                         Invariant.DURABILITY,
                         primary.name() + " lacks " + write.gtid().orElseThrow() + ", which " + write.receivers()

@@ -54,6 +54,8 @@ final class HarmCheck {
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
                 && !isIsolationFenceWaiting()
+                && !isProxyWaitingForUnreachablePrimary()
+                && !isPrimaryBehindItsReplicas()
                 && !isNewPrimaryUnreachableWithoutAcknowledgers()
                 && !hasSuccessorFailedInBlockPeriod()
                 && !isStoppedAcknowledgerUnreachable()
@@ -176,6 +178,27 @@ final class HarmCheck {
                                         || server.source().isEmpty()));
     }
 
+    /** Quorate gives a restarted proxy a new writer only after that server has confirmed its role. */
+    private boolean isProxyWaitingForUnreachablePrimary() {
+        SimServer primary = cluster.primary();
+        return cluster.plan().hasProxy()
+                && primary.isWritable()
+                && !primary.isUnableToCommit()
+                && faults.ongoingOutage(primary)
+                        .filter(period -> !period.outage.affectsReplicas())
+                        .isPresent();
+    }
+
+    /** Only a person may choose between the transactions that a primary has lost and those that it has taken since. */
+    private boolean isPrimaryBehindItsReplicas() {
+        SimServer primary = cluster.primary();
+        return faults.hasLostData(primary)
+                && hasCriticalFinding()
+                && checked.servers().stream()
+                        .anyMatch(server -> server.isRejectedBySource()
+                                && !primary.heldWrites().containsAll(server.heldWrites()));
+    }
+
     /** Quorate gives a primary further acknowledging replicas only after it has read that primary. */
     private boolean isNewPrimaryUnreachableWithoutAcknowledgers() {
         SimServer primary = cluster.primary();
@@ -239,12 +262,14 @@ final class HarmCheck {
         boolean hasFailed = checked.servers().stream()
                 .flatMap(server -> faults.ongoingOutage(server).stream())
                 .anyMatch(period -> period.startNanos >= promotedNanos);
+        boolean hasDiverged = checked.servers().stream()
+                .anyMatch(server -> needsManualRejoin(server) && faults.hadOutage(server, promotedNanos));
         boolean wasStopped = faults.replicaFaults().stream()
                 .anyMatch(fault -> checked.contains(fault.replica())
                         && faults.wasStopped(fault.replica())
                         && fault.nanos() >= promotedNanos);
         return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
-                && (hasFailed || wasStopped)
+                && (hasFailed || hasDiverged || wasStopped)
                 && hasCriticalFinding();
     }
 

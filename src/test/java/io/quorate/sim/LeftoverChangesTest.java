@@ -9,6 +9,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
@@ -737,6 +738,109 @@ class LeftoverChangesTest {
             sim.faults().kill("db1");
 
             script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void aTargetThatReturnsWithItsOldSourceKeepsTheCluster() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), () -> {
+                                sim.faults().beginOutage("db1", Outage.ISOLATE);
+                                sim.faults().beginOutage("db2", Outage.ISOLATE);
+                            }));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.commit(new MetadataChange.BeginMaintenance(
+                    sim.key("db2"), "dba", "check", sim.clock().instant(), Optional.empty()));
+
+            sim.faults().endOutage("db1");
+            sim.faults().endOutage("db2");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.state().clusters().findByName("db2:3306")).isPresent();
+        });
+    }
+
+    @Test
+    void aLostFenceIsRepeatedWithoutWaitingForItsTimeout() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().kill("db1");
+            script.awaitCluster("db2");
+            sim.sleep(Duration.ofMinutes(2));
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.SET_READ_ONLY),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofSeconds(3),
+                                            () -> assertThat(sim.server("db1").isReadOnly())
+                                                    .isTrue()));
+            sim.faults().onStatement(on("db1", Kind.SET_READ_ONLY), StatementOutcome.LOSE_REQUEST);
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            sim.await("the fence", sim.server("db1")::isReadOnly);
+            sim.sleep(SEVERAL_PROBES);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverKeepsTheCommitsThatFollowedItsRollback(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL));
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the rollback",
+                    () -> sim.leader().isEmpty() && sim.server("db1").isWritable());
+            Write write = script.commit("db1");
+            sim.awaitRecovery();
+
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.servers()).allMatch(server -> server.hasRowOf(write));
+        });
+    }
+
+    @Test
+    void aLostRenameOfTheClusterIsRepeatedAtOnce() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            AtomicInteger publications = new AtomicInteger();
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof ClusterChange.RenameCluster && publications.getAndIncrement() == 0) {
+                        sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+                    }
+                }
+            });
+
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+
+            assertThat(sim.state().clusters().findByName("db2:3306")).isPresent();
         });
     }
 

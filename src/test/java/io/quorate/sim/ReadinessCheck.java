@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.InstanceKey;
@@ -31,11 +32,18 @@ final class ReadinessCheck {
     /** No probe shows that a stopped SQL thread will fail once the failover starts it. */
     private final boolean hasHiddenFault;
 
+    /** A copy restarts its server, which is in doubt until the primary's next probe. */
+    private final boolean hasFreshCopy;
+
     private ReadinessCheck(Simulation simulation, ScenarioCluster cluster, ReadinessSummary forecast) {
         this.simulation = simulation;
         this.cluster = cluster;
         this.primary = cluster.primary();
         this.forecast = forecast;
+        this.hasFreshCopy = cluster.checked().servers().stream()
+                .filter(SimServer::isUp)
+                .anyMatch(server -> simulation.tags(server.name()).containsKey(PendingCopy.FINISHED_TAG)
+                        && server.instance().uptime().toNanos() < 2 * UNSEEN_NANOS);
         this.hasHiddenFault = cluster.checked().servers().stream().anyMatch(SimServer::hasLockWaitTimeoutsAhead);
         this.forecastAtNanos = simulation.clock().nanoTime();
         this.dependsOnLastCommit = (forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
@@ -136,7 +144,7 @@ final class ReadinessCheck {
             return failovers()
                     .filter(recovery -> recovery.acknowledgement().isEmpty())
                     .findFirst()
-                    .filter(recovery -> forecast.obstacle().isPresent() && !dependsOnLastCommit)
+                    .filter(recovery -> forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy)
                     .filter(recovery -> forecast.successor().isEmpty()
                             || recovery.result()
                                     .filter(RecoveryRecord.Result::isSuccessful)

@@ -15,6 +15,8 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationGaps;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
@@ -93,12 +95,14 @@ final class ServerRules {
                         .isPresent();
     }
 
-    /** A server on its own may be a spare or a restored backup, unless a failover has left it as the only one. */
+    /** A server on its own may be a spare or a restored backup, unless a failover has left it as the only one, or it took writes until a restart or a fence. */
     private boolean mayBeSpare() {
         return facts.cluster().size() == 1
                 && facts.leftBehind().isEmpty()
                 && facts.activeRecoveries().isEmpty()
-                && !facts.isPrimaryByHistory().test(key);
+                && !facts.isPrimaryByHistory().test(key)
+                && !server.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG)
+                && !server.annotations().tags().containsKey(ReservedTags.ISOLATION_FENCE);
     }
 
     private DraftFinding failedProbe() {
@@ -287,6 +291,14 @@ final class ServerRules {
                                                         + " was promoting may be writable. Quorate restores writes if that replica answers within "
                                                         + PendingUndo.TIME_LIMIT.toMinutes()
                                                         + " minutes and has no commits of its own. Before you run set-writeable yourself, make sure that it is read-only or stopped.")))
+                .or(
+                        () -> facts.statuses()
+                                .fenceOf(key)
+                                .filter(ServerStatus::isLeftBehind)
+                                .map(
+                                        fence -> Actions.showServer(
+                                                "The server is fenced, because " + fence.primary()
+                                                        + " may have replaced it. Before you run set-writeable, make sure that that server is read-only or stopped.")))
                 .orElseGet(() -> Actions.command(
                         Kind.SHOW_SERVER,
                         "Check that the server has all the data, then make it writable.",

@@ -8,6 +8,7 @@ import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.LostCallWatch;
 import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
@@ -95,7 +96,7 @@ final class FenceAction {
         try {
             apply();
         } catch (ServerException e) {
-            if (e.failure().kind() != ProbeFailure.Kind.TIMEOUT) {
+            if (e.failure().kind() != ProbeFailure.Kind.TIMEOUT && !e.isChangeUnconfirmed()) {
                 throw e;
             }
             probeResults.clear();
@@ -132,7 +133,8 @@ final class FenceAction {
             return;
         }
         try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
-                ServerWriter gateway = newWriter()) {
+                LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
+                ServerWriter gateway = lostCalls.watch(newWriter())) {
             if (!isRepairStillValid()) {
                 return;
             }

@@ -4,7 +4,9 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -211,7 +213,14 @@ final class RepairActions {
                 .filter(earlier -> earlier.recoveryUid().equals(repair.entry().recoveryUid()))
                 .orElseGet(() -> new ConvergenceAction(services, repair, isUnreachable, this::runAndAwait));
         memory.convergence = Optional.of(action);
-        return action.attempt(repair, lease);
+        Duration delay = action.attempt(repair, lease);
+        ReplicatedState state = services.log().state();
+        if (DerivedIntents.changing(state, state.recoveries().serverStatuses(), repair.key())
+                .isEmpty()) {
+            // Without the intent, an older probe would look like a change by hand.
+            probeNow.accept(Set.of(repair.key()));
+        }
+        return delay;
     }
 
     private void runOperation(ServerRepair.RunOperation repair, RepairMemory memory, LeaderLease lease) {

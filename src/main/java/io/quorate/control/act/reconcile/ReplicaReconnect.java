@@ -21,6 +21,7 @@ import io.quorate.control.diagnose.analysis.IoThreadStopReason;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
@@ -217,7 +218,8 @@ final class ReplicaReconnect {
                         channelBefore.get().isOnlySqlThreadStopped() && log.supports(Formats.V7)))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        if (!isUnfinished && !log.leadership().isLeader()) {
+        // While this node waited for the commit, another leader may have removed the tag again.
+        if (!isUnfinished && (!log.leadership().isLeader() || storedIntent().isEmpty())) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         boolean logsInWhileStopping = !isUnfinished && logsInWhileStopping(channelBefore.get());
@@ -237,6 +239,7 @@ final class ReplicaReconnect {
             LOG.warn(
                     "The I/O thread of {} stays stopped: its SQL thread has stopped too, so starting replication would discard its relay logs",
                     key);
+            leaveToRepair();
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
@@ -286,6 +289,24 @@ final class ReplicaReconnect {
                         .map(channelAfter ->
                                 ForcedReconnect.resultOf(channelAfter, gateways.isHostNameUnresolved(source())))
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
+    }
+
+    /** A repair must not take Quorate's stop for an operator's. It removes the tag where repairs are off. */
+    private void leaveToRepair() throws ServerException {
+        if (log.leadership().isLeader()
+                && ServerFacts.tag(log.state(), key, RepairProgress.TAG).isEmpty()
+                && readChannel()
+                        .filter(current -> current.sqlError().isPresent())
+                        .isPresent()) {
+            RepairProgress progress = new RepairProgress(
+                    RepairProgress.Problem.STOPPED,
+                    RepairProgress.State.WAITING,
+                    0,
+                    "",
+                    /* mayHaveStoppedThreads= */ true,
+                    "its SQL thread failed during a reconnect");
+            commit(new MetadataChange.PutTag(key, RepairProgress.TAG, progress.toTag()));
+        }
     }
 
     /** Whether this is a connected MariaDB replica that has {@link ServerWriter#limitSemiSyncStopWait} applied. */

@@ -89,8 +89,8 @@ public final class ClusterIdAssigner {
     }
 
     /**
-     * Includes the unreachable target of a takeover that still has its old source. Its last probe shows a read-only
-     * replica, so the old primary would seem to have its role back.
+     * Includes the target of a takeover that still has its old source. It looks like a replica, so the old primary would
+     * seem to have its role back.
      */
     private static Set<InstanceKey> primariesInRecovery(ReplicatedState state, List<ClusterView> clusters) {
         Stream<InstanceKey> beingReplaced = state.recoveries().running().stream()
@@ -98,8 +98,7 @@ public final class ClusterIdAssigner {
                 .map(recovery -> recovery.failure().key());
         Stream<InstanceKey> attachedTargets = clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
-                .filter(member -> (!member.isLastCheckValid()
-                                && member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                .filter(member -> member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG)
                         || isResetCandidate(state, member))
                 .map(Member::key);
         return Stream.concat(beingReplaced, attachedTargets).collect(Collectors.toSet());

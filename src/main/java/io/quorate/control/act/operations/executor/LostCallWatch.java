@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Ends a call whose request or reply the network has lost. The server answers pings meanwhile, so the call would wait for its
  * whole timeout. A second connection shows that the server is not working on it.
  */
-final class LostCallWatch implements AutoCloseable {
+public final class LostCallWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LostCallWatch.class);
 
@@ -36,13 +36,13 @@ final class LostCallWatch implements AutoCloseable {
     private final Map<InstanceKey, Integer> counts = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-    LostCallWatch(ServerGateways gateways, Tasks tasks) {
+    public LostCallWatch(ServerGateways gateways, Tasks tasks) {
         this.gateways = gateways;
         this.tasks = tasks;
     }
 
     /** Watches the writer until this object is closed, and returns it. */
-    ServerWriter watch(ServerWriter writer) {
+    public ServerWriter watch(ServerWriter writer) {
         tasks.scheduleUnless(closed, INTERVAL, () -> check(writer));
         return writer;
     }

@@ -2,6 +2,7 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -74,7 +75,11 @@ public final class IsolationRules {
     }
 
     /** @param otherServers fresh probes of the {@link #otherServers} that answer */
-    public static Verdict verdict(ServerRepair.EndIsolationFence repair, Instance server, List<Instance> otherServers) {
+    public static Verdict verdict(
+            ReplicatedState state,
+            ServerRepair.EndIsolationFence repair,
+            Instance server,
+            List<Instance> otherServers) {
         Topology cluster = repair.cluster();
         boolean isCoPrimary =
                 cluster.member(repair.primary()).filter(Member::isCoPrimary).isPresent();
@@ -83,8 +88,11 @@ public final class IsolationRules {
                 || otherServers.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
             return Verdict.OBSOLETE;
         }
+        // A copy gets its source only once the primary is writable.
         boolean hasRemoteReplica = otherServers.stream()
-                .anyMatch(other -> other.upstream().flatMap(cluster::member).isPresent()
+                .anyMatch(other -> (other.upstream().flatMap(cluster::member).isPresent()
+                                || ServerFacts.tag(state, other.key(), PendingCopy.TAG)
+                                        .isPresent())
                         && !other.location()
                                 .dataCenter()
                                 .equals(server.location().dataCenter()));

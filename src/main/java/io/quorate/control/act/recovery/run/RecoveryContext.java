@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
@@ -336,6 +337,17 @@ public final class RecoveryContext implements AutoCloseable {
             CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication
                     ? SuccessorPublication.propose(publication, services.log(), this::record)
                     : services.log().propose(change);
+            if (change instanceof RenameCluster rename) {
+                // Until the rename, the fenced primary would still count as the cluster's primary.
+                outcome = outcome.exceptionallyCompose(lost -> services.log()
+                                        .state()
+                                        .clusters()
+                                        .findByName(rename.from())
+                                        .isPresent()
+                                && !mustStop()
+                        ? services.log().propose(change)
+                        : CompletableFuture.failedFuture(lost));
+            }
             if (change instanceof CompleteHooks) {
                 // Only the next leader would notice the loss, and it would run the hooks again. A repeat is harmless.
                 outcome = outcome.exceptionallyCompose(lost -> services.log().propose(change));

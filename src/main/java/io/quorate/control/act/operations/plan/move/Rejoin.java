@@ -173,7 +173,13 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 .map(replica -> replica.channel().name())
                 .orElse("");
         return new PlanningResult.Ready(
-                new Plan(stages(pair, channel, replicaWithAccount, /* isCloned= */ false, planContext)),
+                new Plan(stages(
+                        pair,
+                        channel,
+                        replicaWithAccount,
+                        /* isCloned= */ false,
+                        !RejoinChecks.isStoppedWithWaitingCommits(pair),
+                        planContext)),
                 Prediction.of(server, below).withRisks(risks(pair, replicaWithAccount, planContext)));
     }
 
@@ -183,12 +189,14 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
      * @param replicaWithAccount the replica to copy the replication account from; if empty, the server's own
      *     credentials are used
      * @param isCloned whether a copy has replaced the server's data since it was probed
+     * @param awaitsSource false if the source's commits may be waiting for this server
      */
     public List<Stage> stages(
             RejoinServers pair,
             String channel,
             Optional<Replica> replicaWithAccount,
             boolean isCloned,
+            boolean awaitsSource,
             PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(
@@ -203,7 +211,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
-        if (isCloned || !RejoinChecks.isStoppedWithWaitingCommits(pair)) {
+        if (awaitsSource) {
             steps.add(new Step.AwaitSourceCatchUp(
                     server, below, planContext.policy().replicaTimeout()));
         }

@@ -19,7 +19,7 @@ public final class RejoinChecks {
 
     private RejoinChecks() {}
 
-    static Optional<Refusal> checkNotAhead(RejoinServers pair) {
+    public static Optional<Refusal> checkNotAhead(RejoinServers pair) {
         return isStoppedWithWaitingCommits(pair) ? Optional.empty() : checkNoErrantTransactions(pair);
     }
 
@@ -72,7 +72,7 @@ public final class RejoinChecks {
      * Whether the server is ahead only by the successor's waiting commits, and can get no further transactions. It must
      * not wait for those commits, because they may need its own acknowledgement.
      */
-    static boolean isStoppedWithWaitingCommits(RejoinServers pair) {
+    public static boolean isStoppedWithWaitingCommits(RejoinServers pair) {
         Instance server = pair.rejoiningServer();
         return server.isReadOnly()
                 && server.channel()

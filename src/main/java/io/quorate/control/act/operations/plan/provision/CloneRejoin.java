@@ -97,12 +97,15 @@ record CloneRejoin(Rejoin rejoin) {
                 .check(servers -> checkNoReplicas(planContext))
                 .check(this::checkSuccessorUpToDate)
                 // A running replica can be ahead of its source's probe. The plan compares the two once it has stopped.
-                .check(servers -> isReceivingFromSuccessor(servers)
-                        ? Optional.empty()
-                        : RejoinChecks.checkNoErrantTransactions(servers))
+                .check(servers ->
+                        isReceivingFromSuccessor(servers) ? Optional.empty() : RejoinChecks.checkNotAhead(servers))
                 .check(servers -> checkReplicationAccountKnown(servers, planContext))
                 .plan(servers -> new PlanningResult.Ready(
-                        new Plan(attachStages(servers, servers.rejoiningServer(), planContext)),
+                        new Plan(attachStages(
+                                servers,
+                                servers.rejoiningServer(),
+                                !RejoinChecks.isStoppedWithWaitingCommits(servers),
+                                planContext)),
                         Prediction.of(rejoin.server(), rejoin.below())));
     }
 
@@ -179,13 +182,14 @@ record CloneRejoin(Rejoin rejoin) {
                         : new CloneStep.CloneInstance(server, donor.key()));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
-        stages.addAll(attachStages(pair, donor, planContext));
+        stages.addAll(attachStages(pair, donor, /* awaitsSource= */ true, planContext));
         return new PlanningResult.Ready(
                 new Plan(stages),
                 Prediction.of(server, rejoin.below()).withRisks(risks(pair, donor, usesHooks, planContext)));
     }
 
-    private List<Stage> attachStages(RejoinServers pair, Instance donor, PlanContext planContext) {
+    private List<Stage> attachStages(
+            RejoinServers pair, Instance donor, boolean awaitsSource, PlanContext planContext) {
         // After the clone, the server has the donor's channel and the same credentials as the successor. The remaining
         // stages are therefore planned with the successor's probed state in place of the cloned server's.
         Optional<Replica> accountSource = rejoin.replicaWithAccount(planContext);
@@ -195,7 +199,7 @@ record CloneRejoin(Rejoin rejoin) {
                 .map(replica -> replica.channel().name())
                 .orElse("");
         RejoinServers afterClone = new RejoinServers(pair.successor(), pair.successor(), pair.positioning());
-        return rejoin.stages(afterClone, channel, accountSource, /* isCloned= */ true, planContext);
+        return rejoin.stages(afterClone, channel, accountSource, /* isCloned= */ true, awaitsSource, planContext);
     }
 
     /** The risks of the copy. The erasure gate adds what the server would lose. */

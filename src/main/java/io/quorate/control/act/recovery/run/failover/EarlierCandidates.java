@@ -93,6 +93,7 @@ final class EarlierCandidates {
         if (promotion.verdict() == InterruptedPromotion.Verdict.NOT_PROMOTED) {
             return Optional.empty();
         }
+        abortIfOldPrimaryTakesWrites(server);
         Optional<String> missing = intent.earlier()
                 .required()
                 .flatMap(required -> required.missingOn(server))
@@ -110,6 +111,32 @@ final class EarlierCandidates {
         candidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
         restartLoss.ifPresent(context::record);
         return Optional.of(candidate);
+    }
+
+    /** The interrupted attempt may have been rolling back. Its candidate has no source, and cannot get the primary's new commits. */
+    private void abortIfOldPrimaryTakesWrites(Instance candidate) throws FailoverAborted {
+        InstanceKey failed = state.failure.failed();
+        if (!candidate.isReadOnly()
+                || !context.request().primaryMayBeRunning()
+                || context.request().primaryCannotWrite()
+                || !intent.current().primary().equals(failed)) {
+            return;
+        }
+        boolean hasAllOfCandidate = probeOthers(candidate.key()).stream()
+                .filter(primary -> primary.key().equals(failed) && !primary.isReadOnly() && !primary.isReplica())
+                .flatMap(primary -> primary.gtid().executed().stream())
+                .flatMap(held ->
+                        candidate
+                                .gtid()
+                                .executed()
+                                .map(executed -> UnreplicatedTransactions.of(executed, held))
+                                .stream())
+                .anyMatch(GtidSet::isEmpty);
+        if (hasAllOfCandidate) {
+            throw new FailoverAborted(
+                    Undo.RESTORE_WRITES,
+                    failed + " takes writes, and " + candidate.key() + " has taken none; no replica is promoted");
+        }
     }
 
     private InterruptedPromotion promotion(InstanceKey key, Optional<Instance> probe) {
