@@ -742,6 +742,24 @@ class LeftoverChangesTest {
     }
 
     @Test
+    void aRestartedNodeDoesNotDoubtAReplicaForAnOldRestart() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            script.restart("db3", /* isWritable= */ false, 0);
+            sim.sleep(SEVERAL_PROBES);
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofSeconds(1)));
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
     void aTargetThatReturnsWithItsOldSourceKeepsTheCluster() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {
             Simulation sim = script.sim();

@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
@@ -47,6 +48,7 @@ final class ReadinessCheck {
         this.hasHiddenFault = cluster.checked().servers().stream().anyMatch(SimServer::hasLockWaitTimeoutsAhead);
         this.forecastAtNanos = simulation.clock().nanoTime();
         this.dependsOnLastCommit = (forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
+                        || cluster.checked().isLossless()
                         || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS))
                 && cluster.checked().servers().stream()
                         .anyMatch(server -> server.isApplierBroken()
@@ -168,6 +170,9 @@ final class ReadinessCheck {
         SimServer promotedServer = simulation.network().server(successor.get());
         return simulation.network().writes().stream()
                 .filter(write -> forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)))
+                // The last probe may predate the moment at which this durability turned semi-sync off.
+                .filter(write ->
+                        !cluster.checked().setting(DurabilityKeys.DURABILITY).equals("async"))
                 // No probe shows which rows a reused GTID stands for.
                 .filter(write -> !simulation.faults().mayReuseGtids(cluster.checked()))
                 .filter(write -> write.isAcknowledged()

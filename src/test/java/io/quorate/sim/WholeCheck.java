@@ -113,7 +113,11 @@ final class WholeCheck {
         if (!needsPersonToAttach(server, primary)) {
             return Optional.of("the sound server " + server + " does not follow " + primary);
         }
+        // A person must first decide about a primary that lacks the server's transactions.
         return faults.wasStopped(server)
+                        || (faults.hasLostData(primary)
+                                && cluster.findings()
+                                        .anyMatch(finding -> finding.is(FindingCode.PRIMARY_IDENTITY_CHANGED)))
                         || cluster.findings()
                                 .anyMatch(finding -> finding.server().equals(Optional.of(server.key())))
                 ? Optional.empty()

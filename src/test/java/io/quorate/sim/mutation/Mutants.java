@@ -188,7 +188,7 @@ public final class Mutants {
                     new Patch("control/act/operations/plan/move/Rejoin", ".check(RejoinChecks::checkNotAhead)", ""),
                     new Patch(
                             "control/act/operations/plan/move/Rejoin",
-                            "isCloned || !RejoinChecks.isStoppedWithWaitingCommits(pair)",
+                            "!RejoinChecks.isStoppedWithWaitingCommits(pair)",
                             "false")),
             withoutGateCheck(
                     "The gate erases a server for another server at its source's address",

@@ -1,9 +1,11 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +45,7 @@ public final class ForcedReconnects {
      * source is running, and after the source has been replaced.
      */
     public boolean mayStart(InstanceKey replica, InstanceKey source) {
-        return !isUnfinished(replica) && permission(source) == ReplicaReconnect.Permission.GRANTED;
+        return !isUnfinished(replica) && permission(replica, source) == ReplicaReconnect.Permission.GRANTED;
     }
 
     /**
@@ -102,7 +104,7 @@ public final class ForcedReconnects {
                 services.tasks(),
                 replica,
                 channel,
-                () -> permission(channel.source()));
+                () -> permission(replica, channel.source()));
         Entry entry = new Entry(reconnect, onEnded, Instant.MAX);
         return unfinishedReconnects.putIfAbsent(replica, entry) == null ? Optional.of(entry) : Optional.empty();
     }
@@ -127,7 +129,19 @@ public final class ForcedReconnects {
         }
     }
 
-    private ReplicaReconnect.Permission permission(InstanceKey source) {
-        return ReplicaReconnect.Permission.of(services.log().state().recoveries(), source);
+    private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source) {
+        ReplicatedState state = services.log().state();
+        ReplicaReconnect.Permission ofSource = ReplicaReconnect.Permission.of(state.recoveries(), source);
+        // A recovery that has put the replica below another server for the time being may move it back at any moment.
+        boolean mayBeMovedBack = state.clusterIntents()
+                .changing(replica)
+                .flatMap(intent -> intent.server(replica))
+                .filter(entry -> entry.isRollback() && entry.interimSources().contains(source))
+                .flatMap(entry -> state.recoveries().recovery(entry.recoveryUid()))
+                .filter(RecoveryRecord::isRunning)
+                .isPresent();
+        return mayBeMovedBack && ofSource == ReplicaReconnect.Permission.GRANTED
+                ? ReplicaReconnect.Permission.DEFERRED
+                : ofSource;
     }
 }

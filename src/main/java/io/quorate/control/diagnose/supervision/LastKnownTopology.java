@@ -51,6 +51,9 @@ public final class LastKnownTopology {
     /** The servers whose record has changed since this node's last successful probe of them. */
     private final Set<InstanceKey> recordedSinceProbe = ConcurrentHashMap.newKeySet();
 
+    /** The semi-sync sources whose record is older than the restart of one of their replicas. */
+    private final Set<InstanceKey> sourcesOfRestartedReplicas = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean isWriting = new AtomicBoolean();
     private volatile FleetState appliedFleet = FleetState.EMPTY;
 
@@ -134,7 +137,9 @@ public final class LastKnownTopology {
     /** Updates the server's role tag, and returns whether the current record should now replace the stored one. */
     private boolean prepareUpdate(LastKnownServer currentRecord, Instance server, Observation observation) {
         LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
-        boolean isRecordOutdated = storedRecord == null
+        noteRestartOfReplica(server, observation);
+        boolean isRecordOutdated = sourcesOfRestartedReplicas.remove(observation.key())
+                || storedRecord == null
                 || currentRecord.differsFrom(storedRecord)
                 || predatesRestart(storedRecord, observation)
                 || (!server.isReplica() && predatesTakeover(storedRecord, currentRecord));
@@ -177,6 +182,15 @@ public final class LastKnownTopology {
                         .instance()
                         .filter(storedRecord.identity()::matches)
                         .isPresent();
+    }
+
+    /** A restarted node has only the source's record, and would take the replica to have lost that source's last commits. */
+    private void noteRestartOfReplica(Instance server, Observation observation) {
+        server.upstream()
+                .map(log.state().fleet().lastKnown()::get)
+                .filter(source -> source.profile().semiSync().sourceEnabled()
+                        && Restarts.mayHaveStartedAfter(observation, source.seenAt()))
+                .ifPresent(source -> sourcesOfRestartedReplicas.add(source.key()));
     }
 
     /** A restarted node would take such a record to mean that the primary failed right after the takeover. */

@@ -122,17 +122,16 @@ final class EarlierCandidates {
                 || !intent.current().primary().equals(failed)) {
             return;
         }
-        boolean hasAllOfCandidate = probeOthers(candidate.key()).stream()
-                .filter(primary -> primary.key().equals(failed) && !primary.isReadOnly() && !primary.isReplica())
-                .flatMap(primary -> primary.gtid().executed().stream())
-                .flatMap(held ->
-                        candidate
-                                .gtid()
-                                .executed()
-                                .map(executed -> UnreplicatedTransactions.of(executed, held))
-                                .stream())
-                .anyMatch(GtidSet::isEmpty);
-        if (hasAllOfCandidate) {
+        GtidSet executed = candidate.gtid().executed().orElse(null);
+        boolean isAhead = executed != null
+                && probeOthers(candidate.key()).stream()
+                        .filter(primary ->
+                                primary.key().equals(failed) && !primary.isReadOnly() && !primary.isReplica())
+                        .flatMap(primary -> primary.gtid().executed().stream())
+                        .anyMatch(held -> UnreplicatedTransactions.of(executed, held)
+                                        .isEmpty()
+                                && !UnreplicatedTransactions.of(held, executed).isEmpty());
+        if (isAhead) {
             throw new FailoverAborted(
                     Undo.RESTORE_WRITES,
                     failed + " takes writes, and " + candidate.key() + " has taken none; no replica is promoted");

@@ -112,7 +112,7 @@ final class FailoverState {
             }
         });
         var tags = context.services().log().state().metadata().tags();
-        for (Member replica : request.topology().replicasOf(request.failure().key())) {
+        for (Member replica : request.topology().members()) {
             Map<String, String> replicaTags = tags.get(replica.key());
             boolean isApplying = replica.channel()
                     .filter(channel -> channel.sqlThread().isRunning())

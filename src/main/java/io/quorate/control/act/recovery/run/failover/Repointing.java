@@ -300,7 +300,11 @@ final class Repointing {
             }
         });
 
-        for (ServerStepsReport failedSteps : moveOutcome.report().failures()) {
+        for (ServerStepsReport firstAttempt : moveOutcome.report().failures()) {
+            ServerStepsReport failedSteps = afterRepeat(firstAttempt).orElse(null);
+            if (failedSteps == null) {
+                continue;
+            }
             progress.addError(failedSteps.describeState());
             boolean isOnlyNotStarted =
                     failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
@@ -317,7 +321,7 @@ final class Repointing {
                 if (mayUseSemiSync()
                         || failedSteps
                                 .failure()
-                                .filter(step -> step.outcome().isEffectUnknown() || isRepeatable(step.step()))
+                                .filter(step -> step.outcome().isEffectUnknown())
                                 .isPresent()) {
                     pendingRetries.put(failedSteps.key(), failedSteps.describeState());
                 } else {
@@ -327,11 +331,23 @@ final class Repointing {
         }
     }
 
-    /** The error may have passed by the next attempt, and a move by GTID needs nothing that only this failover knows. */
-    private static boolean isRepeatable(Step step) {
-        return step instanceof Step.ChangeSource change
-                && change.position().isEmpty()
-                && !change.source().isDetached();
+    /** Repeats a move by GTID that the replica has rejected, because the error may have passed. Empty if the move then succeeds. */
+    private Optional<ServerStepsReport> afterRepeat(ServerStepsReport failedSteps) {
+        boolean wasRejected = failedSteps
+                .failure()
+                .filter(step -> step.step() instanceof Step.ChangeSource change
+                        && change.position().isEmpty())
+                .filter(step -> step.outcome().interruption().isEmpty()
+                        && !step.outcome().isEffectUnknown())
+                .isPresent();
+        if (!wasRejected) {
+            return Optional.of(failedSteps);
+        }
+        PlanReport report = context.run(plannedMoves.restrictTo(failedSteps.key()::equals));
+        progress.addParticipants(report);
+        return report.guardRejection().isPresent()
+                ? Optional.of(failedSteps)
+                : report.failures().stream().findFirst();
     }
 
     /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
