@@ -38,11 +38,25 @@ final class ReadOnlySql {
 
     /** Recognizes the long status queries without the patterns, which would slow down every read of a failover. */
     private static boolean isSingleRead(String sql) {
-        if (!(sql.startsWith("SELECT ") || sql.startsWith("SHOW ")) || sql.indexOf(';') >= 0) {
+        if (!(sql.startsWith("SELECT ") || sql.startsWith("SHOW ")) || mayHaveSecondStatement(sql)) {
             return false;
         }
         String upperCase = sql.toUpperCase(Locale.ROOT);
         return !upperCase.contains("OUTFILE") && !upperCase.contains("DUMPFILE");
+    }
+
+    /** Leaves a semicolon to the patterns, unless plain single quotes are the only syntax that can hide it. */
+    private static boolean mayHaveSecondStatement(String sql) {
+        int lastSemicolon = sql.lastIndexOf(';');
+        boolean isQuoted = false;
+        for (int i = 0; i <= lastSemicolon; i++) {
+            char character = sql.charAt(i);
+            if (character == '\\' || (!isQuoted && ";\"`#/-".indexOf(character) >= 0)) {
+                return true;
+            }
+            isQuoted ^= character == '\'';
+        }
+        return false;
     }
 
     /** Throws if a statement is not allowed. The error omits the statement, which may contain a password. */

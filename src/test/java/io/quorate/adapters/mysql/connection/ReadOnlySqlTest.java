@@ -10,6 +10,7 @@ class ReadOnlySqlTest {
     @ValueSource(
             strings = {
                 "SHOW REPLICA STATUS",
+                "SELECT CONCAT_WS(';', 1, 2)",
                 " select 'a;b', \"it's\", `x;y`;",
                 "/* lag */ (SELECT 1) UNION (SELECT 2)",
                 "-- it's lag\nSELECT 1",
@@ -29,6 +30,10 @@ class ReadOnlySqlTest {
                 "SET @@global.read_only = 1",
                 "SET @a = 1, GLOBAL read_only = 1",
                 "SELECT 1; KILL 7",
+                "SELECT ';'; KILL 7",
+                "SELECT \"'\"; KILL 7",
+                "SELECT 1 /* ' */; KILL 7",
+                "SELECT 1 -- '\n; KILL 7",
                 "SELECT '\\''; KILL 7",
                 "drop view if exists `_pseudo_gtid_`.`x`",
                 "/*!80000 FLUSH LOGS */",

@@ -1,0 +1,334 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.PromotionRule;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A failover is interrupted after it has begun to promote its candidate. */
+class LeftoverCandidatesTest {
+
+    @Test
+    void aForcedFailoverWhoseResumedPromotionFailsRestoresWrites() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @Test
+    void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.LOSE_REQUEST);
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the publication",
+                    () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")));
+            sim.faults().beginOutage("db2", Outage.ISOLATE);
+            script.crashLeader();
+            sim.awaitRecovery();
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aForcedFailoverIsCompletedWhenItsCandidateReturnsWithWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            script.start();
+            Write write = loseCandidateWithAWrite(script);
+            sim.faults().stopReplica("db4", ReplicationThreads.BOTH);
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+            assertThat(sim.server("db4").isReplicating()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aForcedFailoverIsCompletedAlthoughItsCandidateHasRestartedWithWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            Write write = loseCandidateWithAWrite(script);
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db2");
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
+    @Test
+    void aFailoverIsNotCompletedOnceAnOperatorHasEndedItsUndo() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            loseCandidateWithAWrite(script);
+            sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), PendingUndo.TAG));
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers()).allMatch(SimServer::isReadOnly);
+        });
+    }
+
+    @Test
+    void aForcedFailoverOfAPrimaryThatHasJustStartedCanBeUndone() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            script.restart("db1", /* isWritable= */ true, 0);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.FAIL);
+
+            sim.await(sim.forceFailover("db1", Optional.empty()));
+
+            script.awaitCluster("db1", "db2");
+        });
+    }
+
+    /** The next leader cannot reach db2, and the operator has allowed no other successor. */
+    private static Write loseCandidateWithAWrite(RoleChangeScript script) {
+        Simulation sim = script.sim();
+        sim.faults()
+                .beforeStatement(
+                        on("db2", Kind.MAKE_WRITABLE),
+                        () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+        var unused = sim.forceFailover("db1", Optional.of("db2"));
+        sim.await("db2 to be writable", sim.server("db2")::isWritable);
+        Write write = script.commit("db2");
+        sim.faults().beginOutage("db2", Outage.ISOLATE);
+        assertThat(sim.awaitRecovery().successor()).isEmpty();
+        return write;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSuccessorThatDiesDuringAResumedFailoverCanBeReplacedByItsReplica(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), script::crashLeader));
+            sim.raft().listen(new SimRaft.Listener() {
+                @Override
+                public void proposed(String node, Change change) {
+                    if (change instanceof PublishSuccessor
+                            && sim.raft().epoch() > 1
+                            && sim.server("db2").isUp()) {
+                        sim.faults().kill("db2");
+                    }
+                }
+            });
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldErrantTransactionOfACandidateDoesNotKeepThePrimaryReadOnly(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {
+                sim.faults().kill("db2");
+                script.crashLeader();
+            });
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db1");
+        });
+    }
+
+    @Test
+    void aResetCandidateThatCannotRejoinIsReportedAsLeftBehind() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().beginOutage("db2", Outage.HANG));
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.faults().endOutage("db2");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db2").source()).isEmpty();
+            assertThat(sim.state().recoveries().serverStatuses().of(sim.key("db2")))
+                    .hasValueSatisfying(
+                            status -> assertThat(status.isLeftBehind()).isTrue());
+        });
+    }
+
+    @Test
+    void aResetCandidateDoesNotTakeOverTheClusterWhileTheSuccessorIsUnreachable() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.MAKE_WRITABLE),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofMillis(4),
+                                            () -> sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES)));
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.state().clusters().findByName("db3:3306")).isPresent();
+
+            sim.faults().endOutage("db3");
+            script.awaitCluster("db3", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverKeepsTheCommitsThatFollowedItsRollback(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL));
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the rollback",
+                    () -> sim.leader().isEmpty() && sim.server("db1").isWritable());
+            Write write = script.commit("db1");
+            sim.awaitRecovery();
+
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.servers()).allMatch(server -> server.hasRowOf(write));
+        });
+    }
+
+    @Test
+    void aPrimaryIsNotFencedForACandidateThatAResumedFailoverHasFoundUnpromoted() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
+            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REQUEST);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                sim.faults().beginOutage("db2", Outage.ISOLATE);
+                                sim.faults().restart("db1", /* isWritable= */ false, 0);
+                            }));
+
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.recoveries())
+                    .allMatch(recovery -> recovery.successor().isEmpty());
+            assertThat(sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")))
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void aPrimaryIsReleasedOnceItsLostCandidateShowsThatItWasNotPromoted() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(1), values -> {
+                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                script.crashLeader();
+                return true;
+            });
+            sim.start();
+            sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+}

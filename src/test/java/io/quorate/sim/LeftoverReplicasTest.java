@@ -1,0 +1,310 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.model.PendingRestart;
+import io.quorate.model.PromotionRule;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A replica ends below the right source, with the right threads, whatever has interrupted its move. */
+class LeftoverReplicasTest {
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatAJobRestartsDuringAFailoverFollowsTheSuccessor(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), PendingRestart.TAG, "job 1"));
+            sim.faults().kill("db3");
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.sleep(Duration.ofSeconds(5));
+
+            sim.faults().endOutage("db3");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void anErrorOfTheOldSourceDoesNotKeepARepointedReplicaStopped() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofSeconds(1));
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(3), values -> true);
+            script.start();
+            sim.faults().beforeStatement(on("db3", Kind.CHANGE_SOURCE), script::crashLeader);
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMillis(500));
+            sim.faults().restart("db1", /* isWritable= */ false, 1);
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void aResumedFailoverListsAReplicaWhoseThreadFailsAsLost() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db3", Kind.CHANGE_SOURCE), () -> {
+                script.crashLeader();
+                sim.server("db3").setLockWaitTimeouts(100);
+                sim.network().addClient("late").write(sim.server("db2"));
+            });
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
+                    .containsExactly(sim.key("db3"));
+        });
+    }
+
+    /** The steps are the freeze, the statement that stops the replica, and the change of its source. */
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, db2, STOP_REPLICATION",
+        "MYSQL, db3, STOP_REPLICATION",
+        "MYSQL, db3, CHANGE_SOURCE",
+        "MARIADB, db2, STOP_REPLICATION",
+        "MARIADB, db3, STOP_REPLICATION",
+        "MARIADB, db3, CHANGE_SOURCE"
+    })
+    void aReplicaThatAnOperatorStartsDuringAFailoverEndsRunning(Flavor flavor, String host, Kind statement) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.faults()
+                    .beforeStatement(
+                            on(host, statement), () -> sim.server("db3").startReplication(ReplicationThreads.BOTH));
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatAnOperatorStartsDuringATakeoverKeepsRunning(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ofSeconds(1), values -> {
+                sim.faults().startReplica("db3");
+                return true;
+            });
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            script.awaitCluster(sim.checkedClusters().get(0).newestPrimary().name(), "db3");
+        });
+    }
+
+    static IntStream stepsOfAResumedFailover() {
+        return IntStream.rangeClosed(1, 10);
+    }
+
+    @ParameterizedTest
+    @MethodSource("stepsOfAResumedFailover")
+    void aReplicaThatAnOperatorStartsDuringAResumedFailoverKeepsRunning(int step) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                script.crashLeader();
+                                sim.faults()
+                                        .atStep(
+                                                step,
+                                                () -> true,
+                                                () -> sim.faults().startReplica("db3"));
+                            }));
+
+            sim.faults().kill("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db3").isReplicating())
+                    .isEqualTo(!sim.faults().wasStopped(sim.server("db3")));
+        });
+    }
+
+    @Test
+    void anErrantTransactionOfADeadIntermediateSourceDoesNotHoldBackItsReplica() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addReplica("db4", "db2");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beginOutage("db3", Outage.ISOLATE);
+            sim.faults().kill("db2");
+            sim.awaitRecovery();
+
+            sim.faults().endOutage("db3");
+
+            script.awaitCluster("db1", "db3", "db4");
+        });
+    }
+
+    @Test
+    void aReplicaThatFailsRightAfterATakeoverHasMovedItFollowsTheNextFailover() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().kill("db4"));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.setPromotionRule("db3", PromotionRule.PREFER);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().kill("db2");
+            script.awaitCluster("db3", "db1");
+
+            sim.faults().restart("db4", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db3", "db4");
+        });
+    }
+
+    @Test
+    void aHungReplicaFollowsAlthoughTheSuccessorDiedWithTheLeader() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            script.start();
+            sim.faults().beginOutage("db4", Outage.HANG);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.START_REPLICATION)
+                                    .and(start -> sim.server("db2").isWritable()),
+                            () -> {
+                                sim.faults().kill("db2");
+                                script.crashLeader();
+                            });
+            sim.faults().kill("db1");
+            script.awaitCluster("db3");
+
+            sim.faults().endOutage("db4");
+
+            script.awaitCluster("db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRepointThatFailsOnceIsRepeated(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.FAIL);
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void theReplicasOfADeadIntermediateSourceAreNotMovedBelowTheFencedPrimary() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db3");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db3", Outage.POWER_OFF);
+                sim.faults()
+                        .runAfter(
+                                Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ false, 0));
+            });
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMinutes(2));
+
+            assertThat(sim.server("db4").source()).isNotEqualTo(Optional.of(sim.key("db1")));
+        });
+    }
+
+    @Test
+    void aReconnectThatStopsAReplicaJustAfterItsMoveStartsItAgain() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            script.start();
+            sim.server("db3").stopReplication(ReplicationThreads.IO);
+
+            sim.commit(new MetadataChange.PutTag(
+                    sim.key("db3"), ReconnectIntent.TAG, new ReconnectIntent(sim.key("db1"), 60, false).text()));
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @Test
+    void aReplicaThatTheFreezeCouldNotStopIsComparedBeforeItIsRepointed() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofSeconds(1));
+            sim.addLoad(Duration.ofMillis(50));
+            sim.start();
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ZERO, values -> {
+                sim.faults().onStatement(on("db3", Kind.STOP_REPLICATION), StatementOutcome.FAIL);
+                return true;
+            });
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().onStatement(on("db3", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
+                sim.network().heal("db1", "db3");
+            });
+
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
+                    .containsExactly(sim.key("db3"));
+            assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+        });
+    }
+}
