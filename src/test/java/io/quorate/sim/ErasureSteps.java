@@ -39,6 +39,7 @@ final class ErasureSteps implements SimRaft.Listener {
             // Other work can run before the operation has read the server, and no check could see a change at that
             // time.
             if (statement.kind() != Statement.Kind.CHANGE_HISTORY
+                    && statement.claim().kind() != WriteClaim.Kind.FENCE
                     && statement.claim().kind() != WriteClaim.Kind.REPAIR
                     && statement.claim().kind() != WriteClaim.Kind.RECONNECT) {
                 count(statement.server().key());

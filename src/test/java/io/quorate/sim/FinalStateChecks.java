@@ -318,6 +318,7 @@ final class FinalStateChecks {
             if (replicatesFrom(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
                     && !isCoPrimaryThatLostData
+                    && !wasAwayWhileItsSourceLostData(server)
                     && !isLeftBlockedBySemiSync(server, primary)) {
                 Set<Long> actual = clientWrites(server);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
@@ -332,6 +333,16 @@ final class FinalStateChecks {
             }
         }
         return Optional.empty();
+    }
+
+    /** A simulated server reports that it syncs every commit, so only a replica that answers can show its loss. */
+    private boolean wasAwayWhileItsSourceLostData(SimServer server) {
+        Faults faults = simulation.faults();
+        return server.source().flatMap(simulation.network()::find).stream()
+                .flatMap(source -> faults.outages(source).stream())
+                .filter(loss -> loss.hasLostData)
+                .anyMatch(loss -> faults.outages(server).stream()
+                        .anyMatch(away -> away.startNanos <= loss.endNanos && away.endNanos > loss.endNanos));
     }
 
     /** The server's option file blocks its applier, and Quorate corrects that only where it may also fail over. */

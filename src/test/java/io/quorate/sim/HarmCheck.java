@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 /** Checks {@link Invariant#DO_NO_HARM} for one cluster whose faults have stopped changing. */
 final class HarmCheck {
 
+    /** A fault that begins this shortly before a failover is not in its diagnosis. */
+    private static final long DIAGNOSIS_NANOS = Duration.ofMillis(100).toNanos();
+
     private final Simulation sim;
     private final Faults faults;
     private final ScenarioCluster cluster;
@@ -313,7 +316,7 @@ final class HarmCheck {
                                 .isPresent()
                         || checked.servers().stream()
                                 .flatMap(server -> faults.outages(server).stream())
-                                .anyMatch(period -> period.startNanos >= startNanos));
+                                .anyMatch(period -> period.startNanos >= startNanos - DIAGNOSIS_NANOS));
     }
 
     private static boolean isSevere(OutagePeriod period, long stallNanos) {

@@ -282,6 +282,33 @@ class LeftoverTakeoversTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTakeoverIsCompletedWhenItsTargetRestartsWithWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            Write write = script.commit("db2");
+            sim.faults().stopReplica("db3");
+            sim.faults().kill("db2");
+            sim.sleep(Duration.ofMinutes(1));
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2", "db1");
+            assertThat(sim.server("db1").hasRowOf(write)).isTrue();
+        });
+    }
+
     @Test
     void theOldPrimaryRejoinsOnceAHungTargetHasLeftIt() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

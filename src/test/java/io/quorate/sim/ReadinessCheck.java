@@ -36,11 +36,16 @@ final class ReadinessCheck {
     /** A copy restarts its server, which is in doubt until the primary's next probe. */
     private final boolean hasFreshCopy;
 
+    /** A new leader's own probes may predate the last changes of its predecessor. */
+    private final boolean hasFreshLeader;
+
     private ReadinessCheck(Simulation simulation, ScenarioCluster cluster, ReadinessSummary forecast) {
         this.simulation = simulation;
         this.cluster = cluster;
         this.primary = cluster.primary();
         this.forecast = forecast;
+        this.hasFreshLeader =
+                simulation.faults().nodeFaultCount(simulation.clock().nanoTime() - UNSEEN_NANOS) > 0;
         this.hasFreshCopy = cluster.checked().servers().stream()
                 .filter(SimServer::isUp)
                 .anyMatch(server -> simulation.tags(server.name()).containsKey(PendingCopy.FINISHED_TAG)
@@ -146,7 +151,8 @@ final class ReadinessCheck {
             return failovers()
                     .filter(recovery -> recovery.acknowledgement().isEmpty())
                     .findFirst()
-                    .filter(recovery -> forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy)
+                    .filter(recovery ->
+                            forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy && !hasFreshLeader)
                     .filter(recovery -> forecast.successor().isEmpty()
                             || recovery.result()
                                     .filter(RecoveryRecord.Result::isSuccessful)

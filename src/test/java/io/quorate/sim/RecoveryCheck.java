@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.jobs.plan.SpareServerCheck.Risk;
@@ -100,6 +101,7 @@ final class RecoveryCheck {
                 || hasPreviewRuledOutFailover()
                 || isKnownLossRefused()
                 || !isNoReplicaInDoubt
+                || hasJustRestartedAsAcknowledger(steadyReplicas)
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
                 || !wouldHaveEnoughAcknowledgers(steadyReplicas)) {
             return Optional.empty();
@@ -155,6 +157,21 @@ final class RecoveryCheck {
                 && !faults.hasErrantTransactions(replica)
                 && !cluster.operator().hasRestrained(replica, failure.startNanos)
                 && !replica.isDelayed();
+    }
+
+    /** After a job's restart, an option file can make a replica acknowledge again. No probe rules out a second restart. */
+    private boolean hasJustRestartedAsAcknowledger(List<SimServer> replicas) {
+        long primaryProbedAtNanos = failure.startNanos
+                - sim.configuration()
+                        .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
+                        .plusSeconds(2)
+                        .toNanos();
+        return checked.isLossless()
+                && replicas.stream()
+                        .filter(SimServer::isUp)
+                        .map(SimServer::instance)
+                        .anyMatch(replica -> replica.semiSync().replicaEnabled()
+                                && sim.clock().nanoTime() - replica.uptime().toNanos() > primaryProbedAtNanos);
     }
 
     private boolean isLongGone(SimServer server) {

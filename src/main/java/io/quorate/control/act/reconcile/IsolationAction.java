@@ -110,7 +110,7 @@ final class IsolationAction {
     }
 
     private Verdict probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
-        Verdict verdict = IsolationRules.verdict(services.log().state(), repair, gateway.probe(), otherServers);
+        Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), otherServers);
         if (verdict == Verdict.OBSOLETE) {
             LOG.warn(
                     "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",

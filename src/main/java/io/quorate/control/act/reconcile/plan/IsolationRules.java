@@ -2,7 +2,6 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -21,7 +20,7 @@ public final class IsolationRules {
     public enum Verdict {
         /** The server or its cluster has changed since the fence, so only an operator may make it writable. */
         OBSOLETE,
-        /** No replica in another data center answers yet. */
+        /** No member in another data center answers yet. */
         WAIT,
         MAKE_WRITABLE
     }
@@ -75,11 +74,7 @@ public final class IsolationRules {
     }
 
     /** @param otherServers fresh probes of the {@link #otherServers} that answer */
-    public static Verdict verdict(
-            ReplicatedState state,
-            ServerRepair.EndIsolationFence repair,
-            Instance server,
-            List<Instance> otherServers) {
+    public static Verdict verdict(ServerRepair.EndIsolationFence repair, Instance server, List<Instance> otherServers) {
         Topology cluster = repair.cluster();
         boolean isCoPrimary =
                 cluster.member(repair.primary()).filter(Member::isCoPrimary).isPresent();
@@ -88,11 +83,9 @@ public final class IsolationRules {
                 || otherServers.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
             return Verdict.OBSOLETE;
         }
-        // A copy gets its source only once the primary is writable.
+        // A copy, a lost replica and a former primary get their source only once the primary is writable.
         boolean hasRemoteReplica = otherServers.stream()
-                .anyMatch(other -> (other.upstream().flatMap(cluster::member).isPresent()
-                                || ServerFacts.tag(state, other.key(), PendingCopy.TAG)
-                                        .isPresent())
+                .anyMatch(other -> (other.upstream().flatMap(cluster::member).isPresent() || other.isReadOnly())
                         && !other.location()
                                 .dataCenter()
                                 .equals(server.location().dataCenter()));

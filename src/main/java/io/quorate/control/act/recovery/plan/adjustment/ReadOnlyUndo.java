@@ -118,11 +118,21 @@ public record ReadOnlyUndo(
 
     /**
      * Why a takeover that has ended may be neither completed nor rolled back now. It may be completed if its target is
-     * writable and has all transactions, and no third server has left the topology.
+     * writable or has restarted with transactions of its own, the target has all the primary's transactions, and no third server has left the topology.
      */
     public Optional<Refusal> checkResumption(InstanceKey target, PlanContext planContext) {
         Checked<Instance> checkedTarget = planContext.requireReachable(target);
-        if (checkedTarget.value().filter(server -> !server.isReadOnly()).isEmpty()) {
+        boolean hasRestartedAhead = checkedTarget
+                .value()
+                .filter(server -> checkNotRestarted(target, planContext).isPresent()
+                        && checkTakesNoWrites(server).isEmpty())
+                .flatMap(server -> planContext
+                        .requireReachable(primary)
+                        .value()
+                        .filter(old -> checkHasAllOf(old, server).isPresent()))
+                .isPresent();
+        if (!hasRestartedAhead
+                && checkedTarget.value().filter(server -> !server.isReadOnly()).isEmpty()) {
             return checkedTarget
                     .check(server -> refuseUnless(
                             server.upstream().equals(Optional.of(primary)),
@@ -137,7 +147,7 @@ public record ReadOnlyUndo(
                         otherRoots(planContext).allMatch(target::equals)
                                 && newPrimary.upstream().orElse(primary).equals(primary),
                         "the roles of the servers have changed since the takeover"))
-                .check(server -> checkNotRestarted(target, planContext))
+                .check(server -> hasRestartedAhead ? Optional.empty() : checkNotRestarted(target, planContext))
                 .refusal();
     }
 
