@@ -95,7 +95,10 @@ final class ServerRules {
                         .isPresent();
     }
 
-    /** A server on its own may be a spare or a restored backup, unless a failover has left it as the only one, or it took writes until a restart or a fence. */
+    /**
+     * A server on its own may be a spare or a restored backup. It is neither if a failover has left it as the only one,
+     * or if it took writes until a restart or a fence.
+     */
     private boolean mayBeSpare() {
         return facts.cluster().size() == 1
                 && facts.leftBehind().isEmpty()
@@ -298,7 +301,7 @@ final class ServerRules {
                                 .map(
                                         fence -> Actions.showServer(
                                                 "The server is fenced, because " + fence.primary()
-                                                        + " may have replaced it. Before you run set-writeable, make sure that that server is read-only or stopped.")))
+                                                        + " may have replaced it. Before you run set-writeable, make sure that the other server is read-only or stopped.")))
                 .orElseGet(() -> Actions.command(
                         Kind.SHOW_SERVER,
                         "Check that the server has all the data, then make it writable.",

@@ -207,8 +207,7 @@ final class ReplicaReconnect {
         if (!isUnfinished) {
             replica().requireRestartable(channel.name());
         }
-        // Another leader may have finished the reconnect and removed the tag, which the next leader needs after a
-        // crash.
+        // Another leader may have finished the reconnect and removed the tag. The next leader needs it after a crash.
         boolean needsTag = !isUnfinished
                 || (interruptedIntent.isEmpty() && log.leadership().isLeader());
         if (needsTag

@@ -187,7 +187,7 @@ public final class LastKnownTopology {
     /** A restarted node has only the source's record, and would take the replica to have lost that source's last commits. */
     private void noteRestartOfReplica(Instance server, Observation observation) {
         server.upstream()
-                .map(log.state().fleet().lastKnown()::get)
+                .map(source -> log.state().fleet().lastKnown().get(source))
                 .filter(source -> source.profile().semiSync().sourceEnabled()
                         && Restarts.mayHaveStartedAfter(observation, source.seenAt()))
                 .ifPresent(source -> sourcesOfRestartedReplicas.add(source.key()));
