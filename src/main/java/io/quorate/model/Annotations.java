@@ -33,6 +33,13 @@ public record Annotations(
         tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
     }
 
+    /** @param value empty to remove the tag */
+    public Annotations withTag(String name, Optional<String> value) {
+        SortedMap<String, String> changed = new TreeMap<>(tags);
+        changed.compute(name, (key, oldValue) -> value.orElse(null));
+        return new Annotations(downtime, clusterDowntime, maintenance, registeredRule, changed, advertisedHost);
+    }
+
     /** The server's own active downtime, or else its cluster's. */
     public Optional<Downtime> downtimeAt(Instant now, InstanceKey server) {
         return ownDowntimeAt(now).or(() -> clusterDowntimeAt(now).map(d -> d.forServer(server)));

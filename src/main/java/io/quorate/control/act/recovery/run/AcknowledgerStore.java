@@ -8,7 +8,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,22 +42,10 @@ public final class AcknowledgerStore {
                 topology.name(),
                 topology.members().stream().map(Member::observation).toList(),
                 key -> topology.member(key)
-                        .map(member ->
-                                key.equals(server) ? withRecord(member.annotations(), record) : member.annotations())
+                        .map(member -> key.equals(server)
+                                ? member.annotations().withTag(Acknowledgers.TAG, record.map(Acknowledgers::toTag))
+                                : member.annotations())
                         .orElse(Annotations.NONE));
-    }
-
-    private static Annotations withRecord(Annotations annotations, Optional<Acknowledgers> record) {
-        SortedMap<String, String> tags = new TreeMap<>(annotations.tags());
-        tags.remove(Acknowledgers.TAG);
-        record.ifPresent(value -> tags.put(Acknowledgers.TAG, value.toTag()));
-        return new Annotations(
-                annotations.downtime(),
-                annotations.clusterDowntime(),
-                annotations.maintenance(),
-                annotations.registeredRule(),
-                tags,
-                annotations.advertisedHost());
     }
 
     /** Proposes the new primary's record, unless there is none or it has just been proposed. Returns at once. */

@@ -8,6 +8,7 @@ import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
@@ -18,8 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -87,6 +86,16 @@ public record RecoveryProbes(RecoveryContext context) {
                 key -> knownTopology.member(key).map(Member::annotations).orElseGet(() -> stored.apply(key)));
     }
 
+    /** A server without a source forms a topology of its own, and takes its replicas out of the recovery's topology. */
+    public List<InstanceKey> recordedReplicasOf(InstanceKey source) {
+        return context.services().log().state().fleet().lastKnown().values().stream()
+                .filter(server -> server.profile().channels().stream()
+                        .anyMatch(channel -> channel.source().equals(source)))
+                .map(LastKnownServer::key)
+                .sorted()
+                .toList();
+    }
+
     /**
      * Returns the topology with the current value of the primary's role tag, which lists the settings that the primary
      * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
@@ -108,18 +117,7 @@ public record RecoveryProbes(RecoveryContext context) {
                 key -> {
                     Annotations annotations =
                             probedTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
-                    if (!key.equals(primary)) {
-                        return annotations;
-                    }
-                    SortedMap<String, String> tags = new TreeMap<>(annotations.tags());
-                    tags.compute(PrimaryRole.TAG, (name, oldValue) -> roleTag.orElse(null));
-                    return new Annotations(
-                            annotations.downtime(),
-                            annotations.clusterDowntime(),
-                            annotations.maintenance(),
-                            annotations.registeredRule(),
-                            tags,
-                            annotations.advertisedHost());
+                    return key.equals(primary) ? annotations.withTag(PrimaryRole.TAG, roleTag) : annotations;
                 });
     }
 
