@@ -2,11 +2,13 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fault hits the rollback, resumption or fence that an earlier fault has made necessary. */
@@ -177,6 +180,31 @@ class ThirdFaultTest {
             sim.faults().restart("db1", /* isWritable= */ true, 0);
             sim.sleep(Duration.ofMinutes(1));
             assertLosslessCommit(sim, "db1");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverDoesNotReopenACandidateThatHasLostWritesWhichItsOwnReplicaHolds(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 1);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(LEADER_DOWNTIME));
+            sim.faults().kill("db1");
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            Write write = script.commit("db2");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            sim.sleep(Duration.ofMillis(200));
+
+            script.restart("db2", /* isWritable= */ false, 1);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(30)))
+                    .isFalse();
         });
     }
 

@@ -345,6 +345,7 @@ final class EarlierCandidates {
             state.failure.topology().members().stream()
                     .filter(Member::isLastCheckValid)
                     .forEach(member -> keys.add(member.key()));
+            keys.addAll(context.probes().recordedReplicasOf(candidate));
             keys.remove(candidate);
             keys.remove(state.failure.failed());
             if (context.request().primaryMayBeRunning()) {

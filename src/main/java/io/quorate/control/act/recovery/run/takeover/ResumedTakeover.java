@@ -314,6 +314,7 @@ public final class ResumedTakeover implements Procedure {
     private Topology serversToProbe() {
         Set<InstanceKey> keys = new TreeSet<>(interruptedRecord.failure().replicas());
         keys.addAll(List.of(primary(), target()));
+        keys.addAll(context.probes().recordedReplicasOf(target()));
         keys.addAll(interruptedRecord.intent().orElseThrow().stoppedReplicas());
         return context.probes().withServers(context.request().topology(), keys, lastObservation);
     }
