@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.model.InstanceKey;
@@ -22,6 +23,11 @@ public final class WriteGate {
 
     /** Short, because the cluster has no writable server meanwhile. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The readings are repeated if a wait for the lease, or a pause of this node, has made them older than this. */
+    private static final Duration MAX_READING_AGE = Duration.ofMillis(250);
+
+    private static final int MAX_READINGS = 3;
 
     public sealed interface Decision {}
 
@@ -97,20 +103,31 @@ public final class WriteGate {
     Optional<String> open(
             ServerWriter server, Duration timeout, ServerStepsRun.Context context, Supplier<Optional<String>> guard)
             throws ServerException {
-        Decision decision = isOrderedByOperator ? ALLOWED : decide(server, context);
+        for (int reading = 0; reading < MAX_READINGS; reading++) {
+            Optional<String> objection = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
+            Deadline validity = context.tasks().deadline(MAX_READING_AGE);
+            Optional<String> rejection = objection.or(guard);
+            if (rejection.isPresent()) {
+                return rejection;
+            }
+            if (isOrderedByOperator || !validity.isExpired()) {
+                server.history().continueSequenceNumbers();
+                server.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false, timeout);
+                return Optional.empty();
+            }
+        }
+        return remember(new Unknown(server.key(), "this node was held up after each reading"));
+    }
+
+    /** Returns the objection, if the decision is one. */
+    private Optional<String> remember(Decision decision) {
         lastDecision = Optional.of(decision);
         if (decision instanceof Refused refused) {
             return Optional.of(refused.server() + " " + refused.cause().text);
         }
-        if (decision instanceof Unknown unknown) {
-            return Optional.of("cannot check " + unknown.server() + ": " + unknown.reason());
-        }
-        Optional<String> rejection = guard.get();
-        if (rejection.isEmpty()) {
-            server.history().continueSequenceNumbers();
-            server.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false, timeout);
-        }
-        return rejection;
+        return decision instanceof Unknown unknown
+                ? Optional.of("cannot check " + unknown.server() + ": " + unknown.reason())
+                : Optional.empty();
     }
 
     private Decision decide(ServerGateway server, ServerStepsRun.Context context) {
