@@ -90,8 +90,11 @@ public final class LostTransactions {
      * empty if there are none.
      */
     public static Optional<GtidSet> missingAtStart(Instance primary, GtidSet transactions) {
-        GtidSet gtidsAtStart =
-                primary.gtid().binlogStart().map(BinlogStart::previousGtids).orElse(null);
+        return primary.gtid().binlogStart().flatMap(start -> missingFrom(start.previousGtids(), primary, transactions));
+    }
+
+    /** As {@link #missingAtStart}, for the GTIDs at the start of any of the primary's binary log files. */
+    public static Optional<GtidSet> missingFrom(GtidSet gtidsAtStart, Instance primary, GtidSet transactions) {
         GtidSet missing = OracleGtidSet.empty();
         if (gtidsAtStart instanceof OracleGtidSet previousGtids && transactions instanceof OracleGtidSet allGtids) {
             Set<UUID> primaryUuids =

@@ -228,6 +228,24 @@ class ErasureTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void commitsThatThePrimaryLostAreExportedAlthoughItHasRestartedAgain(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            sim.faults().stopReplica("db2");
+            loseLastCommits(sim);
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.sleep(Duration.ofSeconds(10));
+
+            assertDone(operator.rebuild("db2", "db1", Consent.ERASE));
+
+            assertThat(sim.hasCovered(ErasureCoverage.EXPORTED_ROWS)).isTrue();
+        });
+    }
+
     @Test
     void aCopyOfAReplicaThatDivergesMeanwhileStaysMarked() {
         run(Flavor.MYSQL, (sim, operator) -> {

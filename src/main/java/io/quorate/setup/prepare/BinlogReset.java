@@ -41,6 +41,7 @@ record BinlogReset(InstanceKey key, Fleet planned) {
                 server.binlogReaders(),
                 List.of(),
                 Optional.empty(),
+                /* holdsLostBinlogTail= */ false,
                 /* canExport= */ false);
     }
 }

@@ -50,6 +50,9 @@ final class BinlogDumpRequest {
         if (binlog.loggedGtids.isEmpty() || Objects.equals(position, binlog.idBefore(binlog.firstIndex()))) {
             return binlog.firstIndex();
         }
+        if (position != null && isLastOf(binlog.purgedGtids(), position)) {
+            return binlog.firstIndex();
+        }
         if (position == null || binlog.purgedGtids().highestSequenceOf(position.serverId()) >= position.sequence()) {
             throw new Rejected("Could not find GTID state requested by slave in any binlog files");
         }
@@ -76,5 +79,10 @@ final class BinlogDumpRequest {
         }
         throw new Rejected("Error: connecting slave requested to start from GTID " + position.toMariaDb()
                 + ", which is not in the master's binlog");
+    }
+
+    /** A copy has no entry for the transactions that came with its data. */
+    private static boolean isLastOf(Gtids gtids, TransactionId position) {
+        return gtids.highestSequence() == position.sequence() && gtids.contains(position);
     }
 }

@@ -84,6 +84,7 @@ record ErasureReader(
                     erasure.isPurge() ? List.of() : gateway.binaryLogs().dumpThreadHosts(),
                     recipients(),
                     failure,
+                    source.isPresent() && new LostBinlogTail(connections).isHeldBy(server, source.get()),
                     !services.exportDirectory().get().isEmpty()));
         } catch (ServerException e) {
             return Checked.refused(new Refusal(

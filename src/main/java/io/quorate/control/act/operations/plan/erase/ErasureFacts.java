@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param binlogReaders the host of each connection that reads the server's binary logs
  * @param recipients the servers that are receiving a copy of this one
  * @param failure present if an automatic copy is about to start and a recovery has left the server behind
+ * @param holdsLostBinlogTail whether the server has received transactions that the source has lost in a restart
  * @param canExport whether {@code ErrantTransactionsDirectory} is set
  */
 public record ErasureFacts(
@@ -28,6 +29,7 @@ public record ErasureFacts(
         List<String> binlogReaders,
         List<InstanceKey> recipients,
         Optional<Failure> failure,
+        boolean holdsLostBinlogTail,
         boolean canExport) {
 
     /**

@@ -55,6 +55,7 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
                         .member(source.key())
                         .filter(LostTransactions::isTaggedWithReusedGtids)
                         .isPresent()
+                || facts.holdsLostBinlogTail()
                 || ReceivedTransactions.of(server.observation())
                         .filter(received -> received.source().equals(source.key()))
                         .flatMap(received ->

@@ -76,6 +76,7 @@ class ErasureGateTest {
                 readers,
                 recipients,
                 Optional.empty(),
+                /* holdsLostBinlogTail= */ false,
                 canExport);
     }
 

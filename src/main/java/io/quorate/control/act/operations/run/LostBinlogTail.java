@@ -1,0 +1,46 @@
+package io.quorate.control.act.operations.run;
+
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import java.util.List;
+
+/**
+ * Finds out whether a replica has received transactions that its source has since lost from the end of a binary log file. Unlike a
+ * probe, this works however often the source has restarted or rotated its log since. Blocks.
+ */
+record LostBinlogTail(ServerConnections connections) {
+
+    /** The size of an encrypted file includes a header that positions leave out. */
+    private static final int ENCRYPTION_HEADER_BYTES = 512;
+
+    boolean isHeldBy(Instance replica, Instance source) throws ServerException {
+        BinlogCoordinates read = replica.channel()
+                .filter(channel -> channel.source().equals(source.key())
+                        && !channel.ioThread().isRunning())
+                .map(ReplicationChannel::readCoordinates)
+                .orElse(BinlogCoordinates.NONE);
+        GtidSet received = LostTransactions.receivedGtids(replica).orElse(null);
+        if (read.isEmpty() || received == null) {
+            return false;
+        }
+        BinaryLogs logs = connections.to(source.key()).binaryLogs();
+        List<BinaryLogFile> files = logs.list();
+        for (int i = 0; i + 1 < files.size(); i++) {
+            // After a crash, a replica can report an older position than it had reached. That proves nothing.
+            if (files.get(i).name().equals(read.file())
+                    && read.position() > files.get(i).bytes() - ENCRYPTION_HEADER_BYTES) {
+                return logs.previousGtids(files.get(i + 1).name())
+                        .flatMap(kept -> LostTransactions.missingFrom(kept, source, received))
+                        .isPresent();
+            }
+        }
+        return false;
+    }
+}
