@@ -409,6 +409,28 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anotherReplicaAcknowledgesWhileThePrimaryIsOutOfReach(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_LEADER);
+
+            LosslessChecks.recordOf(sim, sim.key("db1"))
+                    .servers()
+                    .forEach(key -> sim.faults().kill(key.host()));
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES.multipliedBy(2));
+            Write write = script.commit("db1");
+            assertThat(write.receivers()).hasSize(1);
+            assertThat(LosslessChecks.recordOf(sim, sim.key("db1")).servers())
+                    .containsAll(write.receivers().stream().map(sim::key).toList());
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
     void aCandidateKeepsTheOnlyAccountUntilItIsThePrimary(Flavor flavor, boolean primaryReturns) {
         RoleChangeScript.run(flavor, script -> {

@@ -9,13 +9,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
-import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.ServerWriters;
-import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
@@ -24,7 +18,6 @@ import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.FenceAttempt;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
@@ -102,7 +95,7 @@ final class RepairActions {
             restoreNetTimeout(restore.replica(), restore.tag(), lease);
             return RESTORE_RETRY_INTERVAL;
         } else if (repair instanceof ServerRepair.RestoreAcknowledger restore) {
-            restoreAcknowledger(restore, lease);
+            new AcknowledgerAction(services, reconnects, durabilitySchedule, restore, lease).run(probeNow);
             return RECONNECT_RETRY_INTERVAL;
         } else if (repair instanceof ServerRepair.EndIsolationFence endFence) {
             new IsolationAction(services, endFence, lease).run();
@@ -176,31 +169,6 @@ final class RepairActions {
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());
-        }
-    }
-
-    private void restoreAcknowledger(ServerRepair.RestoreAcknowledger repair, LeaderLease lease) {
-        InstanceKey key = repair.replica();
-        StepGuard guard = lease.and(ClaimGuard.unlessRecovering(services.log(), key));
-        Plan plan = Plan.of(Stage.of(
-                "Let " + key + " acknowledge again",
-                ServerSteps.of(
-                        key,
-                        ServerSteps.FailurePolicy.ABORT,
-                        new Step.SetSemiSync(key, Step.SetSemiSync.Side.REPLICA, true))));
-        try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, Acknowledgers.TAG, lease, guard)) {
-            if (new PlanExecutor(writers, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
-                            .run(plan, guard, step -> {})
-                            .ranToCompletion()
-                    && reconnects.mayStart(key, repair.channel().source())) {
-                RepairAudit.record(
-                        services,
-                        "durability",
-                        key,
-                        "Enabled semi-sync again on " + key + ", whose primary is unreachable");
-                reconnects.start(
-                        key, repair.channel(), services.tasks().instant(), ended -> probeNow.accept(Set.of(key)));
-            }
         }
     }
 

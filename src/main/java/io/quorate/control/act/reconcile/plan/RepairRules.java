@@ -63,7 +63,7 @@ public final class RepairRules {
         SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
         DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
-        RESTARTED_ACKNOWLEDGER(Queue.OTHER, Trigger.PROBE),
+        MISSING_ACKNOWLEDGER(Queue.OTHER, Trigger.PROBE),
         DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE);
 
         private final Queue queue;
@@ -102,7 +102,7 @@ public final class RepairRules {
             case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
             case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
             case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
-            case RESTARTED_ACKNOWLEDGER -> RestartedAcknowledgerRule.nextRepair(facts);
+            case MISSING_ACKNOWLEDGER -> MissingAcknowledgerRule.nextRepair(facts);
             case DURABILITY -> DurabilityRules.nextRepair(facts);
         };
     }

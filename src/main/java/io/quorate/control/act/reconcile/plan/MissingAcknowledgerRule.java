@@ -3,19 +3,23 @@ package io.quorate.control.act.reconcile.plan;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.model.health.AcknowledgerChoice;
+import io.quorate.model.health.SemiSyncCluster;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Lets a recorded acknowledger acknowledge again after a restart, while the leader cannot reach the primary.
- * {@link DurabilityRules} need a probe of the primary, whose commits may be waiting for this replica.
+ * Lets a replica acknowledge while the leader cannot reach the primary, whose commits may be waiting for it. The replica is a
+ * recorded acknowledger that has restarted, or the record has too few servers. {@link DurabilityRules} need a probe of the primary.
  */
-final class RestartedAcknowledgerRule {
+final class MissingAcknowledgerRule {
 
     /** A failover of the primary comes first. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    private RestartedAcknowledgerRule() {}
+    private MissingAcknowledgerRule() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         return facts.reachableInstance(facts.key())
@@ -32,16 +36,29 @@ final class RestartedAcknowledgerRule {
     }
 
     private static boolean isExpectedBy(InstanceKey primary, ServerFacts facts) {
-        return ServerFacts.tag(facts.state(), primary, Acknowledgers.TAG)
-                        .flatMap(Acknowledgers::parse)
-                        .filter(record ->
-                                record.isGuaranteed() && record.servers().contains(facts.key()))
-                        .isPresent()
+        Acknowledgers record = ServerFacts.tag(facts.state(), primary, Acknowledgers.TAG)
+                .flatMap(Acknowledgers::parse)
+                .orElse(Acknowledgers.NONE);
+        return record.isGuaranteed()
                 && !DurabilityRules.isPrimaryInDoubt(facts.state(), primary)
                 && facts.topology()
                         .filter(cluster -> facts.policy(cluster).durability().isLossless()
+                                && (record.servers().contains(facts.key()) || isNeeded(record, primary, facts, cluster))
                                 && DurabilityRules.obstacle(facts.state(), cluster, facts.key(), facts.now())
                                         .isEmpty())
+                        .isPresent();
+    }
+
+    private static boolean isNeeded(Acknowledgers record, InstanceKey primary, ServerFacts facts, Topology cluster) {
+        long acknowledging = cluster.replicasOf(primary).stream()
+                .filter(SemiSyncCluster::isAcknowledging)
+                .count();
+        return acknowledging < record.count()
+                && cluster.member(primary)
+                        .flatMap(Member::instance)
+                        .map(lastSeen ->
+                                new AcknowledgerChoice(facts.policy(cluster).durability(), cluster, lastSeen))
+                        .flatMap(choice -> cluster.member(facts.key()).filter(choice::isSuitable))
                         .isPresent();
     }
 }
