@@ -75,4 +75,20 @@ public record SemiSync(
                 priority,
                 isLossless);
     }
+
+    public SemiSync withSourceClients(int count) {
+        return new SemiSync(
+                isAvailable,
+                sourceEnabled,
+                sourceActive,
+                sourceTimeout,
+                waitForReplicas,
+                waitsWithoutReplicas,
+                count,
+                waitingCommits,
+                replicaEnabled,
+                replicaActive,
+                priority,
+                isLossless);
+    }
 }

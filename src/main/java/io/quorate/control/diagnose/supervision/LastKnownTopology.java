@@ -44,6 +44,7 @@ public final class LastKnownTopology {
     private static final int BATCH_SIZE = 50;
 
     private final ReplicatedLog log;
+    private final DepartedAcknowledgers departedAcknowledgers;
     private final BiFunction<Instance, Instant, LastKnownServer> toRecord;
     private final Consumer<LastKnownServer> onRecordStored;
     private final Map<InstanceKey, LastKnownServer> pendingRecords = new ConcurrentHashMap<>();
@@ -66,6 +67,7 @@ public final class LastKnownTopology {
             BiFunction<Instance, Instant, LastKnownServer> toRecord,
             Consumer<LastKnownServer> onRecordStored) {
         this.log = log;
+        this.departedAcknowledgers = new DepartedAcknowledgers(log);
         this.toRecord = toRecord;
         this.onRecordStored = onRecordStored;
     }
@@ -97,11 +99,13 @@ public final class LastKnownTopology {
                     : observation;
         }
         if (observation.failure().isPresent()) {
-            return withNewerSemiSync(observation, server);
+            Observation corrected = departedAcknowledgers.correct(observation, server);
+            return withNewerSemiSync(corrected, corrected.instance().orElseThrow());
         }
         if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
             if (!observation.isProbeRunning()) {
                 recordedSinceProbe.remove(observation.key());
+                departedAcknowledgers.onProbe(server);
             }
             // A follower converts the probe too, because that also tells its connections the server's identity.
             LastKnownServer currentRecord =
