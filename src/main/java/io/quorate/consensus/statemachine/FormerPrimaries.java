@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
@@ -53,5 +54,12 @@ public final class FormerPrimaries {
                 .map(recovery -> Restarts.mayHaveStartedAfter(observation, recovery.startedAt()))
                 .orElseGet(() -> recorded.profile().isReadOnly()
                         && Restarts.mayHaveStartedAfter(observation, recorded.seenAt()));
+    }
+
+    /** Whether the server is a former primary that is read-only, or that only a restart has made writable. */
+    public static boolean isKeptReadOnly(ReplicatedState state, Observation observation) {
+        return statusOf(state, observation.key()).isPresent()
+                && (observation.instance().filter(Instance::isReadOnly).isPresent()
+                        || hasRestartedWritable(state, observation));
     }
 }

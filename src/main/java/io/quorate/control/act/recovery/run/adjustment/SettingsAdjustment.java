@@ -1,6 +1,8 @@
 package io.quorate.control.act.recovery.run.adjustment;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.WriteGate;
@@ -104,7 +106,9 @@ public final class SettingsAdjustment implements Procedure {
                 WriteGate.requiring(() -> WriteRequirements.asProbed(probedTopology, primary)
                         .holding(requiredGtids(probedTopology))
                         .withOtherWriters(context.fencedServers(), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)
-                        .withOtherWriters(departedMembers(probedTopology), WriteRequirements.Proof.READ_ONLY)));
+                        .withOtherWriters(departedMembers(probedTopology), WriteRequirements.Proof.READ_ONLY)
+                        .withOtherWriters(
+                                formerPrimaries(probedTopology), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
         progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {
@@ -136,6 +140,19 @@ public final class SettingsAdjustment implements Procedure {
                 .flatMap(cluster -> cluster.members().stream())
                 .filter(key ->
                         topology.member(key).isEmpty() && state.fleet().known().contains(key))
+                .toList();
+    }
+
+    /** Clients may still write to a former primary that restarts writable. The reconciler sets it read-only at its next probe. */
+    private List<InstanceKey> formerPrimaries(Topology topology) {
+        ReplicatedState state = context.services().log().state();
+        boolean areFencesEnforced =
+                context.services().policies().of(topology.name()).values().get(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS)
+                        > 0;
+        return topology.members().stream()
+                .filter(member -> FormerPrimaries.isKeptReadOnly(state, member.observation()))
+                .filter(member -> areFencesEnforced)
+                .map(Member::key)
                 .toList();
     }
 
