@@ -49,7 +49,7 @@ public interface ServerWriter extends ServerGateway {
      * or dead one.
      *
      * @param timeout how long the source may take to respond; whole seconds, at least one
-     * @param mayStart asked after each stop of the thread, which can take a minute. If false, the thread stays stopped
+     * @param mayStart asked after each wait, which can take a minute. If false, the thread is neither stopped nor started again
      * @return whether the thread has connected
      */
     boolean reconnectReplication(String channel, Duration timeout, BooleanSupplier mayStart) throws ServerException;

@@ -49,7 +49,7 @@ final class ReconnectCalls {
         boolean isTimeoutLowered = lowerNetTimeout(seconds);
         boolean isConnected = runAndRestoreTimeout(() -> restartIoThread(timeout, mayStart));
         boolean hadLowTimeout = isTimeoutLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(TIMEOUT_MARGIN));
-        if (isConnected && hadLowTimeout) {
+        if (isConnected && hadLowTimeout && mayStart.getAsBoolean()) {
             restartIoThread(timeout, mayStart);
         }
         return isConnected;

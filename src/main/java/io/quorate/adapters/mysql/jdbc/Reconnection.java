@@ -91,7 +91,7 @@ final class Reconnection {
             netTimeout.restore(connection);
         }
         boolean hadLowTimeout = isLowered || resetLeftoverTimeout(connection, seconds, timeout.plus(TIMEOUT_MARGIN));
-        if (isConnected && hadLowTimeout) {
+        if (isConnected && hadLowTimeout && mayStart.getAsBoolean()) {
             restart(connection, timeout, mayStart);
         }
         return isConnected;

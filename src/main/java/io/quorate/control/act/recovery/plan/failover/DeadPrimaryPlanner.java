@@ -176,7 +176,9 @@ public final class DeadPrimaryPlanner {
 
     private FreezeSteps freezeSteps() {
         return new FreezeSteps(
-                policy.lostServers().repointTimeout(), policy.constraints().relayLogPolicy() == RelayLogPolicy.REFUSE);
+                policy.lostServers().repointTimeout(),
+                policy.constraints().relayLogPolicy() == RelayLogPolicy.REFUSE,
+                policy.durability().isLossless());
     }
 
     /**
@@ -234,10 +236,12 @@ public final class DeadPrimaryPlanner {
         // This refusal comes first, because naming a successor does not override it.
         List<String> lossDescriptions = new ArrayList<>(selection.lossDescriptions(winner));
         loss.ifPresent(knownLoss -> lossDescriptions.add(knownLoss.describe(failure.failed())));
-        if (hasKnownLoss && policy.constraints().refusesKnownLoss()) {
+        Optional<String> missing =
+                positions == Positions.CHANGING ? Optional.empty() : describeMissingRequired(failure, winner);
+        if ((hasKnownLoss || missing.isPresent()) && policy.constraints().refusesKnownLoss()) {
             String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
             return new Refusal(
-                    lossDescriptions.stream()
+                    (hasKnownLoss ? lossDescriptions.stream() : missing.stream())
                             .map(description -> description + " (" + setting + ")")
                             .toList(),
                     selection.verdicts(winner));
@@ -274,8 +278,6 @@ public final class DeadPrimaryPlanner {
                             .toList(),
                     selection.verdicts(winner));
         }
-        Optional<String> missing =
-                positions == Positions.CHANGING ? Optional.empty() : describeMissingRequired(failure, winner);
         Optional<Refusal> refusalForMissing = missing.flatMap(
                 description -> refusalForKnownLoss(failure, winner.candidate().key(), description));
         if (refusalForMissing.isPresent()) {

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
@@ -29,6 +30,7 @@ final class FreezeSteps {
 
     private final Duration applyTimeout;
     private final boolean waitsForAllReplicas;
+    private final boolean managesAcknowledgers;
 
     /**
      * Creates a builder for the steps.
@@ -36,8 +38,10 @@ final class FreezeSteps {
      * @param applyTimeout how long a replica may take to apply its relay logs
      * @param waitsForAllReplicas whether to wait for every replica, or only for those that do not report the GTIDs they
      *     received
+     * @param managesAcknowledgers whether Quorate decides which replicas use semi-sync
      */
-    FreezeSteps(Duration applyTimeout, boolean waitsForAllReplicas) {
+    FreezeSteps(Duration applyTimeout, boolean waitsForAllReplicas, boolean managesAcknowledgers) {
+        this.managesAcknowledgers = managesAcknowledgers;
         this.applyTimeout = applyTimeout;
         this.waitsForAllReplicas = waitsForAllReplicas;
     }
@@ -78,6 +82,11 @@ final class FreezeSteps {
                     isNonBlocking
                             ? Step.StopReplication.withShortTimeout(candidate.key(), channel, Step.Threads.IO)
                             : new Step.StopReplication(candidate.key(), channel, Step.Threads.IO));
+        } else if (managesAcknowledgers
+                && candidate.instance().semiSync().replicaEnabled()
+                && !ClusterScope.isMultiSource(candidate.instance())) {
+            // An operator may start the replica after its position was read. It must not acknowledge a commit then.
+            steps.add(new Step.SetSemiSync(candidate.key(), Step.SetSemiSync.Side.REPLICA, false));
         }
         Step readPositionsStep = new Step.ReadPositions(candidate.key());
         if (awaitsRelayLogs(candidate)) {

@@ -181,6 +181,13 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                     : updatedMeasurement.withPosition(position);
         }
         Measurement currentMeasurement = updatedMeasurement;
+        if (Optional.ofNullable(freshPositions.get(candidate))
+                .filter(this::hasStoppedReceiving)
+                .isPresent()) {
+            context.record(candidate + " no longer receives from its donor; choosing again; " + stallDescription);
+            alternativeMeasurement = Optional.of(frozenMeasurement);
+            return;
+        }
         // Do not keep the exclusion of replicas that did not answer just now: they may answer when the failover stops
         // and reads the replicas again.
         alternativeMeasurement = stallEvaluator
@@ -198,6 +205,15 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                     + ", because every other candidate is blocked or would lose more; " + stallDescription);
         }
         isStallReported = true;
+    }
+
+    /** Whether something has stopped the I/O thread that the catch-up started. Waiting would not help. */
+    private boolean hasStoppedReceiving(ReplicaPosition position) {
+        return position.blockage().isEmpty()
+                && position.channels().stream()
+                        .anyMatch(channel -> stallEvaluator.donors().contains(channel.source())
+                                && channel.ioThread() == ThreadState.STOPPED
+                                && !channel.ioError().isPresent());
     }
 
     private String describe(ReplicaPosition position) {

@@ -35,10 +35,12 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +83,7 @@ final class Repointing {
     private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
 
     private final List<InstanceKey> replicasToDetach = new ArrayList<>();
+    private final Set<InstanceKey> startedByHand = new HashSet<>();
 
     Repointing(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state, ChosenCandidate candidate) {
         this.context = context;
@@ -300,19 +303,19 @@ final class Repointing {
             }
         });
 
-        for (ServerStepsReport firstAttempt : moveOutcome.report().failures()) {
-            ServerStepsReport failedSteps = afterRepeat(firstAttempt).orElse(null);
-            if (failedSteps == null) {
+        for (ServerStepsReport failedSteps : moveOutcome.report().failures()) {
+            if (convergesAfter(failedSteps)) {
                 continue;
             }
             progress.addError(failedSteps.describeState());
             boolean isOnlyNotStarted =
                     failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
-            boolean mayBeStartedByHand = context.intent()
-                    .current()
-                    .server(failedSteps.key())
-                    .filter(ServerIntent::isStoppedReplica)
-                    .isPresent();
+            boolean mayBeStartedByHand = startedByHand.contains(failedSteps.key())
+                    || context.intent()
+                            .current()
+                            .server(failedSteps.key())
+                            .filter(ServerIntent::isStoppedReplica)
+                            .isPresent();
             if (ReplicaMoves.isStuck(failedSteps) || isOnlyNotStarted || mayBeStartedByHand) {
                 pendingRetries.put(failedSteps.key(), failedSteps.describeState());
             } else if (!Progress.isRepointedAndStarted(failedSteps)) {
@@ -331,8 +334,8 @@ final class Repointing {
         }
     }
 
-    /** Repeats a move by GTID that the replica has rejected, because the error may have passed. Empty if the move then succeeds. */
-    private Optional<ServerStepsReport> afterRepeat(ServerStepsReport failedSteps) {
+    /** Whether a replica that has rejected its move by GTID now converges. The error may have passed, or the replica changed. */
+    private boolean convergesAfter(ServerStepsReport failedSteps) {
         boolean wasRejected = failedSteps
                 .failure()
                 .filter(step -> step.step() instanceof Step.ChangeSource change
@@ -340,14 +343,34 @@ final class Repointing {
                 .filter(step -> step.outcome().interruption().isEmpty()
                         && !step.outcome().isEffectUnknown())
                 .isPresent();
-        if (!wasRejected) {
-            return Optional.of(failedSteps);
+        if (!wasRejected || context.intent().current().server(failedSteps.key()).isEmpty()) {
+            return false;
         }
-        PlanReport report = context.run(plannedMoves.restrictTo(failedSteps.key()::equals));
-        progress.addParticipants(report);
-        return report.guardRejection().isPresent()
-                ? Optional.of(failedSteps)
-                : report.failures().stream().findFirst();
+        adoptStartByHand(failedSteps.key());
+        RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), failure.failed()::equals)
+                .runTowards(context.intent().current(), List.of(failedSteps.key()));
+        progress.addParticipants(result.report());
+
+        return result.isComplete();
+    }
+
+    /** The planned steps have stopped the SQL thread again, so only the I/O thread shows an operator's start. */
+    private void adoptStartByHand(InstanceKey replica) {
+        boolean isStarted = context.intent()
+                        .current()
+                        .server(replica)
+                        .filter(ServerIntent::isStoppedReplica)
+                        .isPresent()
+                && context.probes()
+                        .probe(replica, PROBE_TIMEOUT)
+                        .flatMap(Instance::channel)
+                        .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                        .isPresent();
+        if (isStarted) {
+            startedByHand.add(replica);
+            context.intent().update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
+            context.intent().proposeAdditions();
+        }
     }
 
     /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
@@ -376,6 +399,7 @@ final class Repointing {
         stepsPerServer(plan.repointing())
                 .filter(replica -> !progress.lostReplicas().containsKey(replica.key()))
                 .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
+                .filter(replica -> !startedByHand.contains(replica.key()))
                 .forEach(replica -> context.record(replica.key()
                         + " was stopped before the recovery and stays stopped; run start-replica to replicate from "
                         + successor));

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class FreezeStepsTest {
 
-    private final Freeze freeze = new FreezeSteps(Duration.ofSeconds(30), /* waitsForAllReplicas= */ true)
+    private final Freeze freeze = new FreezeSteps(
+                    Duration.ofSeconds(30), /* waitsForAllReplicas= */ true, /* managesAcknowledgers= */ false)
             .freeze(Plans.candidates(
                     "* mariadb\ndb1 unreachable\n+ db2 io-error sql-stopped gtid=0-1-900 retrieved=0-1-1000"));
 

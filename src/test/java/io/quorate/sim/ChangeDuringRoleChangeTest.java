@@ -1,0 +1,177 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server, an operator or Quorate's own background work changes something that a change of roles has already read. */
+class ChangeDuringRoleChangeTest {
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 600, 800, 1000})
+    void aPrimaryThatReturnsWhileTheLeaderWaitsForItsLeaseIsNoSecondWriter(int microseconds) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.SET_SEMI_SYNC)
+                                    .and(statement -> statement.text().endsWith("true")),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1_000L * microseconds), () -> {
+                                sim.faults().suspendLease(Duration.ofSeconds(2));
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(200),
+                                                () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+                            }));
+
+            sim.faults().kill("db1");
+
+            sim.await(
+                    "the fence of db1",
+                    () -> sim.server("db1").isUp() && sim.server("db1").isReadOnly());
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @Test
+    void theNextLeaderDoesNotCountAReplicaThatHasStoppedAcknowledgingSinceItsProbe() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 20);
+            script.start();
+
+            sim.server("db3").setSqlDelay(Duration.ofSeconds(1));
+            sim.await(
+                    "db3 to leave the record",
+                    () -> LosslessChecks.recordOf(sim, sim.key("db1")).servers().size() == 1);
+            sim.sleep(Duration.ofMillis(200));
+            script.crashLeader();
+            sim.faults().kill("db1");
+
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatIsStartedAfterItWasReadDoesNotAcknowledgeTheOldPrimary(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beginOutage("db1", Outage.HANG);
+            AtomicBoolean wouldAcknowledge = new AtomicBoolean(true);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            () -> wouldAcknowledge.set(
+                                    sim.server("db3").instance().semiSync().replicaEnabled()));
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+
+            assertThat(wouldAcknowledge).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOP_REPLICATION", "CHANGE_SOURCE"})
+    void aReplicaThatIsStartedJustBeforeItsMoveFollowsBeforeTheFailoverEnds(Kind statement) {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(on("db3", statement), () -> sim.faults().startReplica("db3"));
+
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+
+            assertThat(sim.server("db3").source()).contains(sim.key("db2"));
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCatchUpWhoseIoThreadIsStoppedBeginsAgain(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.START_REPLICATION)
+                                    .and(statement ->
+                                            statement.server().source().equals(Optional.of(sim.key("db3")))),
+                            () -> {
+                                sim.faults().delayReceiver("db2", Duration.ofSeconds(1));
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(500),
+                                                () -> sim.server("db2").stopReplication(ReplicationThreads.IO));
+                            });
+            sim.faults().delayReceiver("db2", Duration.ofMillis(500));
+            Write write = script.commit("db1");
+            sim.sleep(Duration.ofMillis(20));
+            sim.faults().kill("db1");
+            var unused = sim.recover("db1", Optional.of("db2"));
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(30)))
+                    .isTrue();
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aPrimaryIsNotReopenedBesideAFormerPrimaryThatHasRestartedWritable(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+            sim.server("db1").startReplication(ReplicationThreads.BOTH);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            AtomicBoolean hasRestarted = new AtomicBoolean();
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofMillis(5), values -> {
+                if (!hasRestarted.getAndSet(true)) {
+                    script.restart("db1", /* isWritable= */ true, 0);
+                }
+                return true;
+            });
+
+            sim.server("db2").setReadOnly(true);
+
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+}
