@@ -6,11 +6,9 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
-import io.quorate.model.Annotations;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.Topology;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
@@ -151,9 +149,7 @@ final class PromotionChecks implements SimRaft.Listener {
         // The two histories conflict, and an operator has chosen one of them.
         boolean isOperatorsChoice = successor.flavor() == Flavor.MARIADB
                 && simulation.faults().hasErrantTransactions(successor)
-                && RecoveryRequest.resuming("", recovery, Topology.of("", List.of(), key -> Annotations.NONE))
-                        .designatedSuccessor()
-                        .isPresent();
+                && RecoveryRequest.designatedSuccessorOf(recovery).isPresent();
         return serverWithCommit.isApplierBroken()
                 || isOperatorsChoice
                 || channel.filter(stopped -> stopped.wouldPurgeRelayLogs()

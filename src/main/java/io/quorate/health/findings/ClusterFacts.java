@@ -1,5 +1,6 @@
 package io.quorate.health.findings;
 
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
 import io.quorate.control.diagnose.analysis.Diagnosis;
@@ -42,6 +43,7 @@ record ClusterFacts(
         List<LeftBehindServers.Server> leftBehind,
         ServerStatuses statuses,
         Map<InstanceKey, GtidSet> errantTransactions,
+        RecoveryHistory history,
         Predicate<InstanceKey> isPrimaryByHistory,
         Function<InstanceKey, Optional<Instant>> detectedAt,
         Forecasts forecasts,

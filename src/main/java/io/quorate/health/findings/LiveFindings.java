@@ -202,6 +202,7 @@ public final class LiveFindings implements FindingQueries {
                         leftBehind.stream()
                                 .map(LeftBehindServers.Server::member)
                                 .toList()),
+                index.history(),
                 server -> isPrimaryByHistory(index.history(), server),
                 server -> detectedAt(index.history(), server, now),
                 new LiveForecasts(view, cluster, now),

@@ -6,6 +6,7 @@ import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.InstanceKey;
@@ -242,7 +243,7 @@ final class PrimaryFailureRules {
         if (canRecoverManually
                 && forecast.checks().stream().anyMatch(PrimaryFailureRules::protectsAcknowledgedCommits)) {
             return forecast.successorForecast().candidates().stream()
-                    .filter(candidate -> !candidate.isIneligible())
+                    .filter(candidate -> !candidate.isIneligible() && !wouldFailAgain(facts, server, candidate.key()))
                     .findFirst()
                     .map(candidate -> Actions.recoverAcceptingLoss(server.key(), candidate.key()))
                     .orElseGet(() -> Actions.explain(facts.cluster()));
@@ -253,6 +254,21 @@ final class PrimaryFailureRules {
             return kind.replacesPrimary() ? Actions.startingFailover(recover, failover) : recover;
         }
         return gate == Gate.LEADER ? Actions.SHOW_NODES : Actions.explain(facts.cluster());
+    }
+
+    /** A replica whose catch-up has failed may show no error afterwards, because its relay logs are gone. */
+    private static boolean wouldFailAgain(ClusterFacts facts, Member primary, InstanceKey candidate) {
+        Instant since = facts.unreachableSince(primary).orElse(Instant.MAX);
+        return facts.history().involving(primary.key()).stream()
+                .filter(attempt -> attempt.startedAt().isAfter(since) && !attempt.wasAbandoned())
+                .filter(attempt ->
+                        RecoveryRequest.designatedSuccessorOf(attempt).equals(Optional.of(candidate)))
+                .filter(attempt -> attempt.intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .isPresent())
+                .flatMap(attempt -> attempt.result().stream())
+                .anyMatch(result ->
+                        result.successor().isEmpty() && !result.lostReplicas().contains(candidate));
     }
 
     private static FindingAction removal(ClusterFacts facts, Member server, RecoveryKind kind, Gate gate) {

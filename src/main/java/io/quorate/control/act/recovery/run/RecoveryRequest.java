@@ -84,12 +84,17 @@ public record RecoveryRequest(
                 Optional.of(interruptedRecovery.kind()),
                 topology,
                 hasChosenSuccessor || evidence.contains(FORCED),
-                evidence.stream()
-                        .filter(line -> line.startsWith(SUCCESSOR))
-                        .findFirst()
-                        .flatMap(line -> InstanceKey.parse(line.substring(SUCCESSOR.length()))),
+                designatedSuccessorOf(interruptedRecovery),
                 evidence.contains(SKIPS_HOOKS),
                 Optional.of(interruptedRecovery));
+    }
+
+    /** The replica that an operator named for this recovery. */
+    public static Optional<InstanceKey> designatedSuccessorOf(RecoveryRecord recovery) {
+        return recovery.failure().evidence().stream()
+                .filter(line -> line.startsWith(SUCCESSOR))
+                .findFirst()
+                .flatMap(line -> InstanceKey.parse(line.substring(SUCCESSOR.length())));
     }
 
     public boolean isTakeover() {
