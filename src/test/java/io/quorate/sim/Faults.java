@@ -596,6 +596,11 @@ public final class Faults {
         return outages(server).stream().anyMatch(period -> period.hasLostData);
     }
 
+    /** Whether no probe can tell the server's errant transactions from writes that it took after it had lost them. */
+    boolean mayHaveReusedErrantGtids(SimServer server) {
+        return hasErrantTransactions(server) && hasLostData(server);
+    }
+
     boolean wasLagInjected(CheckedCluster cluster, long since) {
         return cluster.servers().stream()
                 .anyMatch(server -> lastLagNanos.getOrDefault(server, Long.MIN_VALUE) >= since);

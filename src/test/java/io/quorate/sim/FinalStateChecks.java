@@ -1,5 +1,6 @@
 package io.quorate.sim;
 
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
@@ -404,14 +405,24 @@ final class FinalStateChecks {
                     && !LosslessChecks.wasAcknowledgedByLostReplicas(simulation, cluster, write)
                     && !write.receivers().stream()
                             .map(simulation::server)
-                            .allMatch(server ->
-                                    server.isNewAtAddress() || faults.wasImpaired(server, write.loggedAtNanos()))) {
+                            .allMatch(server -> server.isNewAtAddress()
+                                    || faults.wasImpaired(server, write.loggedAtNanos())
+                                    || wasStartedWithUnmanagedSemiSync(server, write))) {
                 throw new InvariantViolation(
                         Invariant.DURABILITY,
                         primary.name() + " lacks " + write.gtid().orElseThrow() + ", which " + write.receivers()
                                 + " acknowledged");
             }
         }
+    }
+
+    /** An operator's start lets a replica acknowledge a primary that is being replaced, unless Quorate may disable its semi-sync. */
+    private boolean wasStartedWithUnmanagedSemiSync(SimServer replica, Write write) {
+        return cluster.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                && cluster.recoveries().stream()
+                        .filter(recovery ->
+                                recovery.failure().key().equals(write.server().key()))
+                        .anyMatch(recovery -> simulation.faults().wasStartedDuring(replica, recovery));
     }
 
     /**

@@ -4,7 +4,6 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -59,7 +58,6 @@ final class HarmCheck {
                 && !isIsolationFenceWaiting()
                 && !isProxyWaitingForUnreachablePrimary()
                 && !isPrimaryBehindItsReplicas()
-                && !isNewPrimaryUnreachableWithoutAcknowledgers()
                 && !hasSuccessorFailedInBlockPeriod()
                 && !isStoppedAcknowledgerUnreachable()
                 && !checked.hasTampering()) {
@@ -160,6 +158,7 @@ final class HarmCheck {
                 .map(sim.network()::server)
                 .filter(candidate -> faults.wasImpaired(candidate, startNanos))
                 .filter(candidate -> faults.ongoingOutage(candidate).isPresent()
+                        || (faults.mayHaveReusedErrantGtids(candidate) && hasCriticalFinding())
                         || cluster.operator().hasMaintenance()
                         || sim.state().recoveries().areRecoveriesDisabled())
                 .findAny()
@@ -202,17 +201,6 @@ final class HarmCheck {
                                 && !primary.heldWrites().containsAll(server.heldWrites()));
     }
 
-    /** Quorate gives a primary further acknowledging replicas only after it has read that primary. */
-    private boolean isNewPrimaryUnreachableWithoutAcknowledgers() {
-        SimServer primary = cluster.primary();
-        return checked.blocksWrites()
-                && primary.isWritable()
-                && faults.ongoingOutage(primary).isPresent()
-                && Acknowledgers.inTags(sim.tags(primary.name()))
-                        .filter(record -> record.servers().size() < record.requiredCount())
-                        .isPresent();
-    }
-
     /** {@code RecoveryPeriodBlockSeconds} forbids the failover of a new primary until an operator has acknowledged the last one. */
     private boolean hasSuccessorFailedInBlockPeriod() {
         SimServer primary = cluster.primary();
@@ -231,7 +219,10 @@ final class HarmCheck {
     /** Quorate has lost contact with a replica between stopping and starting it, and may not choose another acknowledger. */
     private boolean isStoppedAcknowledgerUnreachable() {
         return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
-                && !checked.setting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)
+                && (!checked.setting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)
+                        || checked.servers().stream()
+                                .noneMatch(server -> server.isReplicating()
+                                        && faults.ongoingOutage(server).isEmpty()))
                 && cluster.primary().isWritable()
                 && hasCriticalFinding()
                 && checked.servers().stream()
@@ -250,7 +241,9 @@ final class HarmCheck {
     private boolean isLeftAloneAndReported() {
         return cluster.primary().isWritable()
                 && (cluster.hasLeftoverSemiSync()
-                        || ((cluster.operator().hasMaintenance() || isExactSemiSyncSuspended())
+                        || ((cluster.operator().hasMaintenance()
+                                        || isExactSemiSyncSuspended()
+                                        || wasExactSemiSyncTurnedOff())
                                 && hasCriticalFinding()));
     }
 
@@ -284,6 +277,14 @@ final class HarmCheck {
                                 leader -> leader.view().member(cluster.primary().key()))
                         .filter(primary -> primary.isDowntimedAt(sim.clock().instant()))
                         .isPresent();
+    }
+
+    /** The servers keep the settings that {@code semiSync=exact} has made. */
+    private boolean wasExactSemiSyncTurnedOff() {
+        return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                && !checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
+                && !checked.setting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)
+                && checked.recoveries().stream().anyMatch(recovery -> recovery.kind() == RecoveryKind.SEMI_SYNC);
     }
 
     private boolean hasCriticalFinding() {

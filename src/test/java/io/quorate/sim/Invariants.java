@@ -54,7 +54,7 @@ final class Invariants {
     }
 
     void checkLateStatement(Statement statement) {
-        statementChecks.checkNotOvertaken(statement);
+        statementChecks.checkLateArrival(statement);
     }
 
     private void checkSingleWritableServer(CheckedCluster cluster) {

@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.model.InstanceKey;
@@ -41,6 +42,8 @@ final class StatementChecks implements SimRaft.Listener {
 
     private record NodeAndCluster(String node, CheckedCluster cluster) {}
 
+    private record LateArrival(long sentAtNanos, long arrivedAtNanos) {}
+
     private final Simulation simulation;
     private final EventLoop loop;
     private final Set<NodeAndServer> activeReconnects = new HashSet<>();
@@ -48,6 +51,7 @@ final class StatementChecks implements SimRaft.Listener {
     private final Map<NodeAndCluster, Long> takeoverWindowStarts = new HashMap<>();
 
     private final Map<NodeAndServer, Long> readOnlySentAt = new HashMap<>();
+    private final Map<NodeAndServer, LateArrival> lateArrivals = new HashMap<>();
 
     /** When {@code SET read_only} last had to wait for commits that no replica had acknowledged. */
     private final Map<SimServer, Long> readOnlyBlockedAt = new HashMap<>();
@@ -109,7 +113,7 @@ final class StatementChecks implements SimRaft.Listener {
         }
     }
 
-    /** A pause of the node or an outage of the server can delay the rest of a step that began under the lease. */
+    /** A pause of the node, an outage of the server or a late statement can delay the rest of a step that began under the lease. */
     private boolean hadLease(Statement statement) {
         SimNode node = simulation.node(statement.node());
         long sentAt = statement.sentAtNanos();
@@ -122,7 +126,17 @@ final class StatementChecks implements SimRaft.Listener {
                 stepStart = Math.min(stepStart, outage.startNanos - MAX_STEP_NANOS);
             }
         }
+        stepStart = Math.min(stepStart, lateStatementStart(statement) - MAX_STEP_NANOS);
         return node.log().hadLease(stepStart, sentAt);
+    }
+
+    /** When the step's previous statement was sent, if that one has just arrived late. */
+    private long lateStatementStart(Statement statement) {
+        LateArrival late = lateArrivals.get(
+                new NodeAndServer(statement.node(), statement.server().key()));
+        return late != null && statement.sentAtNanos() - late.arrivedAtNanos() < MAX_STEP_NANOS
+                ? late.sentAtNanos()
+                : statement.sentAtNanos();
     }
 
     private boolean isFromLeaderDeposedWhilePaused(Statement statement) {
@@ -219,6 +233,8 @@ final class StatementChecks implements SimRaft.Listener {
             boolean isRestartedReplica =
                     recovery.filter(running -> running.kind().replacesPrimary()).isEmpty()
                             && otherServer.isReplicating()
+                            && FormerPrimaries.statusOf(simulation.state(), otherServer.key())
+                                    .isEmpty()
                             && faults.outages(otherServer).stream().anyMatch(period -> period.restartsWritable);
             if (otherServer != statement.server()
                     && !isRestartedReplica
@@ -236,7 +252,14 @@ final class StatementChecks implements SimRaft.Listener {
         return server.isNewAtAddress() || simulation.faults().wasMadeWritableByHand(server);
     }
 
-    void checkNotOvertaken(Statement statement) {
+    void checkLateArrival(Statement statement) {
+        lateArrivals.put(
+                new NodeAndServer(statement.node(), statement.server().key()),
+                new LateArrival(statement.sentAtNanos(), loop.now()));
+        checkNotOvertaken(statement);
+    }
+
+    private void checkNotOvertaken(Statement statement) {
         if (statement.isOvertaken() && statement.claim().needsAdmission()) {
             fail(Invariant.LATE_STATEMENT, statement, "after the leader had read that server");
         }

@@ -67,7 +67,7 @@ final class WholeCheck {
                 .filter(SimServer::isWritable)
                 .toList();
         if (writers.isEmpty()) {
-            return needsPersonToOpen(cluster.primary()) && hasCriticalFinding()
+            return (needsPersonToOpen(cluster.primary()) || hasCandidateWithUnexplainedWrites()) && hasCriticalFinding()
                     ? Optional.empty()
                     : Optional.of("no server is writable");
         }
@@ -100,6 +100,13 @@ final class WholeCheck {
                         || cluster.findings()
                                 .anyMatch(finding -> finding.is(FindingCode.FAILOVER_OFF)
                                         || finding.is(FindingCode.RECOVERY_UNACKNOWLEDGED)));
+    }
+
+    private boolean hasCandidateWithUnexplainedWrites() {
+        return checked.servers().stream()
+                .anyMatch(server -> faults.mayHaveReusedErrantGtids(server)
+                        && sim.state().recoveries().serverStatuses().isFenced(server.key())
+                        && !cluster.primary().heldWrites().containsAll(server.heldWrites()));
     }
 
     private boolean follows(SimServer server, SimServer primary) {
