@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.plan.server.SwitchSemiSync;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import java.time.Duration;
@@ -34,19 +35,33 @@ final class OutageChecks {
     /** Blocks until clients can commit or the outage is reported. */
     void awaitReport() {
         long startNanos = sim.clock().nanoTime();
+        long reopenings = reopenings();
         while (!cluster.checked().hasTampering() && worstFinding().isEmpty() && !cluster.canCommit()) {
             long nowNanos = sim.clock().nanoTime();
             startNanos = sim.leader().isEmpty()
                     ? nowNanos
                     : Math.max(startNanos, sim.faults().lastFaultChangeNanos(cluster.checked()));
+            if (reopenings() > reopenings) {
+                // The read-only primary was reported. A wait for semi-sync afterwards is a new outage.
+                reopenings = reopenings();
+                startNanos = nowNanos;
+            }
             if (nowNanos - startNanos > REPORT_TIME.toNanos()) {
                 throw new InvariantViolation(
                         Invariant.OUTAGE_REPORTED,
                         "clients of " + cluster.name() + " cannot commit, but no finding is critical: "
-                                + cluster.describeServers());
+                                + cluster.describeServers() + "; findings: "
+                                + cluster.findings().map(Finding::code).toList());
             }
             sim.sleep(Duration.ofMillis(500));
         }
+    }
+
+    private long reopenings() {
+        return cluster.checked().recoveries().stream()
+                .filter(recovery -> recovery.kind() == RecoveryKind.WRITABILITY
+                        && recovery.successor().isPresent())
+                .count();
     }
 
     /** Runs the command of the worst finding for as long as clients cannot commit. Call after all other checks. */

@@ -7,6 +7,9 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
@@ -224,6 +227,30 @@ class ThirdFaultTest {
             var unused = sim.forceFailover("db1", Optional.of("db2"));
 
             assertLosslessCommit(sim, "db2");
+        });
+    }
+
+    @Test
+    void commitsThatWaitOnAPrimaryWithoutReplicasAreReported() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1");
+            sim.server("db1").enableSemiSyncSource(Duration.ofSeconds(10));
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 1);
+            sim.start();
+            Write write = sim.network().addClient("client").write(sim.server("db1"));
+
+            sim.sleep(Duration.ofSeconds(7));
+
+            assertThat(write.isAcknowledged()).isFalse();
+            SimNode leader = sim.awaitLeader();
+            assertThat(leader.services()
+                            .ports()
+                            .findings()
+                            .ofCluster(leader.view().clusterOf(sim.key("db1")).orElseThrow()))
+                    .filteredOn(finding -> finding.severity() == FindingSeverity.CRITICAL)
+                    .extracting(Finding::code)
+                    .contains(FindingCode.DURABILITY_DEGRADED.apiName());
         });
     }
 }

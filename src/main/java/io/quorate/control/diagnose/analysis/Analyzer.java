@@ -64,6 +64,8 @@ public final class Analyzer {
                             .or(() -> facts.writeProbeObstacle()
                                     .map(error -> factsOnly(facts, "The write probe cannot run")))
                             .ifPresent(diagnoses::add);
+                } else if (facts.areCommitsBlocked()) {
+                    diagnoses.add(factsOnly(facts, "The server has no replicas"));
                 }
             }
         }
