@@ -4,6 +4,7 @@ import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
 import static io.quorate.sim.RoleChangeScript.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
@@ -374,5 +375,27 @@ class LeftoverTakeoversTest {
         sim.server("db2").enableSemiSyncReplica();
         sim.server("db3").enableSemiSyncReplica();
         script.start();
+    }
+
+    @Test
+    void aReplicaLeavesAHungTargetAlthoughItsFirstMoveIsStuck() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4", "db5");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            script.start();
+            sim.faults().stopReplica("db4", ReplicationThreads.SQL);
+            sim.faults().stopReplica("db5");
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db4", Kind.START_REPLICATION), () -> {
+                sim.faults().beginOutage("db2", Outage.HANG);
+                sim.faults().runAfter(Duration.ofMillis(5), script::crashLeader);
+            });
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            sim.sleep(Duration.ofMinutes(3));
+            assertThat(sim.server("db4").source()).isPresent().isNotEqualTo(Optional.of(sim.key("db2")));
+        });
     }
 }

@@ -135,7 +135,11 @@ public record ServerIntent(
         if (previousSource.filter(earlier.knownSources()::contains).isEmpty()) {
             return this;
         }
-        ServerIntent base = earlier.isRollback()
+        // A relocation accepts any source but the failed one, so that must stay the previous source.
+        boolean leavesInterimSource = !kind.replacesPrimary()
+                && earlier.role == Role.REPLICA
+                && !previousSource.equals(earlier.previousSource);
+        ServerIntent base = earlier.isRollback() && !leavesInterimSource
                 ? earlier.ownedBy(recoveryUid, kind)
                 : withWantedSource(earlier.wantedSource.or(() -> wantedSource));
         return base.withThreads(threads.union(earlier.threads)).withInterimSources(earlier.knownSources());
