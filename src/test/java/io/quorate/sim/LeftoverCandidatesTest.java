@@ -87,6 +87,30 @@ class LeftoverCandidatesTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void aFailoverIsCompletedWhenItsCandidateReturnsWithWritesAfterThePrimary(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
+            sim.faults().kill("db1");
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            Write write = script.commit("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void aForcedFailoverIsCompletedAlthoughItsCandidateHasRestartedWithWrites(Flavor flavor) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();

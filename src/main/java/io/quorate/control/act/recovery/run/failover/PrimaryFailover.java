@@ -19,18 +19,14 @@ import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.SemiSyncRelease;
 import io.quorate.control.act.recovery.plan.failover.StalledCatchUp;
 import io.quorate.control.act.recovery.run.Blockages;
-import io.quorate.control.act.recovery.run.HookContexts;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
-import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
-import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,10 +135,20 @@ public final class PrimaryFailover implements Procedure {
         AcknowledgerRecheck.awaitReconnects(context, state.failure);
         ChosenCandidate candidate;
         do {
+            abortIfPrimaryHasStayed();
             candidate = selection.next();
             earlier.fencePublishedCandidate();
         } while (!(catchUp(candidate) && fence(candidate) && promote(candidate) && makeWritable(candidate)));
         return repoint(candidate);
+    }
+
+    /** The intent then keeps naming the fenced candidate, whose promotion is completed if it proves to have taken writes. */
+    private void abortIfPrimaryHasStayed() throws FailoverAborted {
+        Optional<String> evidence = state.hasPrimaryReturnedLate ? oldPrimary.evidenceOfReturn() : Optional.empty();
+        if (evidence.isPresent()) {
+            throw new FailoverAborted(
+                    Undo.RESTORE_WRITES, "the primary came back: " + evidence.get() + "; no other replica is promoted");
+        }
     }
 
     // Inspect
@@ -399,72 +404,8 @@ public final class PrimaryFailover implements Procedure {
 
     // Early exits
 
-    /**
-     * Ends a failover that has opened no server. The intent is still the previous one, unless an interrupted attempt has
-     * published its candidate. If this node may no longer change servers, the next leader resumes the failover.
-     */
     private ProcedureResult abort(FailoverAborted aborted) {
-        aborted.reasons().forEach(state::recordError);
-        if (aborted.interruption().isPresent()) {
-            return new ProcedureResult(state.progress.failureResult(), aborted.interruption());
-        }
-        InstanceKey primary = intentWriter.current().primary();
-        boolean isReplaced = !primary.equals(state.failure.failed());
-        if (isReplaced) {
-            listUnreachableReplicas();
-            state.publish(primary, Optional.empty());
-            state.progress.lostReplicas().remove(primary);
-        }
-        Optional<String> interruption =
-                converge(isReplaced).or(() -> livePrimary.restoreWrites(aborted.undo(), phaseTimer.current()));
-        if (interruption.isEmpty()) {
-            state.tagResetCandidates();
-        }
-        return new ProcedureResult(
-                isReplaced
-                        ? state.progress.failureResult(
-                                primary, HookContexts.aliasOf(request.topology().member(primary)))
-                        : state.progress.failureResult(),
-                interruption);
-    }
-
-    /** The interrupted attempt has published its successor, but has not recorded the replicas that it could not reach. */
-    private void listUnreachableReplicas() {
-        InstanceKey failed = state.failure.failed();
-        for (Member replica : state.failure.topology().replicasOf(failed)) {
-            if (!replica.isLastCheckValid()
-                    && intentWriter.current().server(replica.key()).isEmpty()) {
-                state.progress.addLostReplica(replica.key(), "it is unreachable");
-                if (ReplicaMoves.isHung(replica)) {
-                    intentWriter.addUnread(replica.key(), failed);
-                }
-            }
-        }
-    }
-
-    /** Returns why the steps were interrupted, if they were. */
-    private Optional<String> converge(boolean isReplaced) {
-        boolean hasDiscardedRelayLogs =
-                !isReplaced && state.required.addDiscardedRelayLogs(state.failure, state.measurement);
-        intentWriter.proposeAdditions();
-        Predicate<InstanceKey> isLostSuccessor =
-                key -> isReplaced && key.equals(intentWriter.current().primary());
-        RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), isLostSuccessor)
-                .run(intentWriter.unsettled().stream()
-                        .filter(isLostSuccessor.negate())
-                        .toList());
-        result.errors().forEach(state::recordError);
-        state.resetCandidates.retainAll(result.waiting().keySet());
-        if (result.isComplete()
-                && !isReplaced
-                && !hasDiscardedRelayLogs
-                && !request.primaryMayBeRunning()
-                && (!state.hasAbandonedPromotion
-                        || intentWriter.current().required().isPresent())) {
-            // Report no changed servers, so that this recovery blocks the next recovery only briefly.
-            state.progress.clearParticipants();
-        }
-        return result.interruption();
+        return new FailoverRollback(context, state, livePrimary).run(aborted, phaseTimer.current());
     }
 
     /** Once a candidate may have been reset, a first attempt counts as interrupted, so that it is resumed from the servers' state. */

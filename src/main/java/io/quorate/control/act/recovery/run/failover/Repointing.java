@@ -1,8 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
@@ -12,7 +10,6 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.control.act.recovery.plan.converge.PromotionPoint;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
@@ -33,8 +30,6 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.SemiSync;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
@@ -46,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -78,6 +72,7 @@ final class Repointing {
 
     private final PromotionChanges changes;
     private final ReplicaMoves moves;
+    private final SuccessorCommits commits;
 
     /** The replicas to retry in the background, each with the reason. */
     private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
@@ -100,6 +95,7 @@ final class Repointing {
                 .restrictTo(key -> !state.measurement.connectingReplicas().contains(key));
         this.changes = new PromotionChanges(context.request(), context.policy());
         this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
+        this.commits = new SuccessorCommits(context, state, plan);
     }
 
     ProcedureResult run() {
@@ -110,7 +106,7 @@ final class Repointing {
         // Runs in the background, so that a hung server cannot delay the recovery. The fence is retried if it fails.
         context.services().activity().fences().fence(context, plan.fencing());
         recordPlannedLosses();
-        plan.semiSyncRoles().ifPresentOrElse(this::reportDurability, this::deferSemiSync);
+        commits.recordMissingSemiSync();
         state.publish(successor, held);
         CompletionStage<BinlogCoordinates> binlogEndRead = areAllMovesByGtid()
                 ? context.probes().readBinlogEndOnOpenConnection(successor)
@@ -128,7 +124,7 @@ final class Repointing {
             return new ProcedureResult(result(binlogEnd), interruption);
         }
 
-        CompletionStage<List<String>> commitProblems = startCommitCheck(
+        CompletionStage<List<String>> commitProblems = commits.startCommitCheck(
                 moveOutcome.report().then(convergence.report()),
                 moveOutcome.deferred().keySet());
         classifyUnmovedReplicas(moveOutcome);
@@ -219,67 +215,6 @@ final class Repointing {
         plan.lostReplicas().forEach(progress::addLostReplica);
     }
 
-    /** Warns if the new primary of a lossless cluster will commit without a replica. */
-    private void reportDurability(SemiSyncRoles roles) {
-        if (roles.record().isPresent() && roles.count() == 0) {
-            String warning =
-                    successor + " commits without semi-sync until it has the plugins and an acknowledging replica";
-            progress.addError(warning);
-            context.record(warning);
-        }
-    }
-
-    /**
-     * If the old primary used semi-sync and it might be off on the successor, stores the old settings in a tag on the
-     * successor. The leader applies them once enough semi-sync replicas are connected.
-     */
-    private void deferSemiSync() {
-        Optional<SemiSync> oldSemiSync = failure.topology()
-                .member(failure.failed())
-                .flatMap(PrimaryRole::withIntendedSemiSync)
-                .map(Instance::semiSync)
-                .filter(SemiSync::sourceEnabled);
-        // In a resumed recovery, neither the plan nor the topology shows whether the promotion has enabled semi-sync,
-        // so the tag is always set.
-        if (oldSemiSync.isEmpty()
-                || !context.policy().promotion().appliesMySqlPromotion()
-                || !(isResumed() || isSemiSyncOff())) {
-            return;
-        }
-        context.propose(List.of(new MetadataChange.PutTag(
-                successor,
-                SemiSyncSettings.PENDING_TAG,
-                SemiSyncSettings.of(oldSemiSync.get()).toTag())));
-        if (!isResumed()) {
-            String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
-                    + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;
-            progress.addError(warning);
-            context.record(warning);
-        }
-    }
-
-    /**
-     * Checks in the background that the successor can commit, and returns the problems found. Sends no query if
-     * semi-sync is off and no lock blocked the successor before its promotion.
-     */
-    private CompletionStage<List<String>> startCommitCheck(PlanReport report, Set<InstanceKey> deferred) {
-        if (!context.policy().promotion().appliesMySqlPromotion()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        boolean expectsReplicas =
-                report.servers().stream().anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
-                        || deferred.stream().anyMatch(context.services().activity()::isMoving);
-        CommitCheck check = new CommitCheck(context, successor);
-        return tasks.fork(() -> {
-            Optional<String> problem = check.describeBlockingLock(measurement);
-            if (problem.isEmpty() && mayUseSemiSync()) {
-                problem = check.describeMissingAcknowledgements(expectsReplicas);
-            }
-            problem.ifPresent(context::record);
-            return problem.stream().toList();
-        });
-    }
-
     /**
      * Sorts the replicas that do not follow the successor into {@link #pendingRetries} and {@link #replicasToDetach}.
      */
@@ -321,7 +256,7 @@ final class Repointing {
             } else if (!Progress.isRepointedAndStarted(failedSteps)) {
                 progress.addLostReplica(failedSteps.key(), failedSteps.describeState());
                 // With semi-sync, the successor's commits may wait for this replica.
-                if (mayUseSemiSync()
+                if (commits.mayUseSemiSync()
                         || failedSteps
                                 .failure()
                                 .filter(step -> step.outcome().isEffectUnknown())
@@ -485,28 +420,6 @@ final class Repointing {
     private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
         String alias = HookContexts.aliasOf(failure.topology().member(successor));
         return progress.successResult(successor, alias, plan.method(), binlogEnd);
-    }
-
-    private boolean mayUseSemiSync() {
-        return isResumed()
-                || plan.semiSyncRoles().map(roles -> roles.count() > 0).orElseGet(() -> !isSemiSyncOff());
-    }
-
-    private boolean isResumed() {
-        return context.request().inheritedIntent().isPresent();
-    }
-
-    /** Whether the successor is known to have had semi-sync off, and the promotion did not enable it. */
-    private boolean isSemiSyncOff() {
-        boolean isEnabledByPlan = stepsPerServer(plan.promotion())
-                .flatMap(server -> server.steps().stream())
-                .anyMatch(Step.SetSemiSync.class::isInstance);
-        return !isEnabledByPlan
-                && failure.topology()
-                        .member(successor)
-                        .flatMap(Member::instance)
-                        .filter(server -> !server.semiSync().sourceEnabled())
-                        .isPresent();
     }
 
     private static Stream<ServerSteps> stepsPerServer(Plan plan) {
