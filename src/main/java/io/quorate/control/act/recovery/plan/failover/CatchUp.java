@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan.failover;
 
+import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -105,9 +106,16 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProg
                         .allMatch(
                                 reason -> toleratesFilters && reason.condition().isFilter())
                 && (!donor.hasErrantTransactions() || mayCopyErrantTransactions(donor, policy))
-                && policy.compatibility().canReplicateFrom(candidate.instance(), donor.instance())
+                && isCompatible(donor, candidate, policy)
                 && !candidate.rejectsTransactionsOf(donor)
                 && PositioningMethod.forCatchUp(candidate, donor, policy).isPresent();
+    }
+
+    /** A delay rules out a lasting source, but the transactions that the donor has applied can be copied at once. */
+    private static boolean isCompatible(Candidate donor, Candidate candidate, RecoveryPolicy policy) {
+        return policy.compatibility().check(candidate.instance(), donor.instance()).stream()
+                .allMatch(reason -> reason.detail().cause() == Cause.DELAYED_SOURCE
+                        && donor.copyableGtids().isPresent());
     }
 
     /**

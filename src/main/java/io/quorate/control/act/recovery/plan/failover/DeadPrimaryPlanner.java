@@ -170,7 +170,8 @@ public final class DeadPrimaryPlanner {
                 .filter(c -> c.key().equals(replica.key()))
                 .filter(c -> c.areRelayLogsApplied() || !c.channel().sqlError().isPresent())
                 .anyMatch(c -> otherSuccessor
-                        .map(successor -> CatchUp.canBeDonorFor(c, successor, policy))
+                        .map(successor -> (c.areRelayLogsApplied() || !c.leavesRelayLogsUnapplied())
+                                && CatchUp.canBeDonorFor(c, successor, policy))
                         .orElse(true));
     }
 
