@@ -14,6 +14,7 @@ import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -305,6 +306,50 @@ class LeftoverReplicasTest {
             assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
                     .containsExactly(sim.key("db3"));
             assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateCopiesWhatADelayedReplicaHasApplied(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db2");
+            Write write = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            sim.server("db3").setSqlDelay(Duration.ofHours(1));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            sim.faults().kill("db1");
+
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @Test
+    void aRejoinIsRecordedWhenTheLockOfItsFailedLeaderExpires() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(5), script::crashLeader));
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.await("db1 to replicate", sim.server("db1")::isReplicating);
+            sim.sleep(Duration.ofSeconds(33));
+
+            sim.faults().stopReplica("db1");
+
+            sim.sleep(Duration.ofMinutes(1));
+            assertThat(sim.server("db1").isReplicating()).isFalse();
         });
     }
 }

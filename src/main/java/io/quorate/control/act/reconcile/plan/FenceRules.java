@@ -108,7 +108,7 @@ public final class FenceRules {
         if (evidence.hasRejoined(server, facts.statuses())) {
             // Do not record the rejoin while an operation holds the server's lock: a clone, for example, may still
             // restart the server.
-            return facts.state().metadata().maintenances().containsKey(status.key())
+            return ServerFacts.isInMaintenance(facts.state(), status.key(), facts.now())
                     ? Optional.empty()
                     : Optional.of(new ServerRepair.RecordRejoin(
                             status, server.channel().orElseThrow().source()));
