@@ -64,7 +64,7 @@ public record ServerStatus(
     public enum Flag {
         /** Quorate enabled {@code offline_mode}, and disables it when the server rejoins. */
         OFFLINE_MODE,
-        /** Automatic rejoin was refused or failed, and is not tried again. */
+        /** Automatic rejoin was refused or failed, and is not tried again below the same primary. */
         REJOIN_REFUSED,
         /**
          * The status was derived from a recovery timeline written by the first Quorate release, and has not been

@@ -94,7 +94,8 @@ final class RejoinAction {
 
     /** Makes one attempt, and returns the minimum time until the next attempt. */
     Duration run() {
-        if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())) {
+        if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())
+                && status.primary().equals(memory.rejoinEndedBelow)) {
             return RETRY_DELAY;
         }
         LOG.info("{} is reachable again; rejoining it below {}", key, status.primary());
@@ -143,6 +144,9 @@ final class RejoinAction {
      * data is deleted if an operator has just turned cloning off.
      */
     private Optional<Operation> allowedCopy() {
+        if (status.has(ServerStatus.Flag.REJOIN_REFUSED)) {
+            return Optional.empty();
+        }
         return switch (policy().recovery().lostServers().rejoinMode()) {
             case NEVER, ATTACH -> Optional.empty();
             case CLONE -> {
@@ -252,6 +256,7 @@ final class RejoinAction {
         recordSteps(steps);
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
         memory.rejoinEndedRecoveryUid = status.recoveryUid();
+        memory.rejoinEndedBelow = status.primary();
     }
 
     private void recordSteps(List<RecordSteps.Step> steps) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What this node remembers about one server between repairs. Losing this state is safe: at worst a message or an
@@ -39,6 +40,9 @@ final class RepairMemory {
      * first did not change the stored status.
      */
     String rejoinEndedRecoveryUid = "";
+
+    @Nullable
+    InstanceKey rejoinEndedBelow;
 
     /** The number of failed automatic rejoins, by the UID of the recovery. */
     final Map<String, Integer> failedRejoins = new HashMap<>();

@@ -11,6 +11,8 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,7 +20,7 @@ import java.util.Optional;
 /**
  * Rejoins old primaries and lost replicas when they return, if the cluster's policy says so. An old primary that a
  * takeover failed to attach rejoins under every policy. The outcome is stored in the server's status, and a refused
- * rejoin is not tried again. A server that an operator has made writable, repointed or downtimed is left alone.
+ * rejoin is tried again only below a later primary that has the server's transactions. A server that an operator has made writable, repointed or downtimed is left alone.
  */
 final class RejoinRules {
 
@@ -46,7 +48,9 @@ final class RejoinRules {
      */
     static Optional<RecoveryRecord> recoveryAwaitingRejoin(
             ServerStatus status, RecoveryHistory history, Duration rejoinPeriod, Instant now) {
-        if (rejoinPeriod.isZero() || !status.isLeftBehind() || status.has(ServerStatus.Flag.REJOIN_REFUSED)) {
+        if (rejoinPeriod.isZero()
+                || !status.isLeftBehind()
+                || (status.has(ServerStatus.Flag.REJOIN_REFUSED) && !hasLaterPrimary(status, history))) {
             return Optional.empty();
         }
         return history.recovery(status.recoveryUid())
@@ -55,6 +59,25 @@ final class RejoinRules {
                 .filter(recovery -> recovery.ended()
                         .filter(endedAt -> now.isBefore(endedAt.plus(rejoinPeriod)))
                         .isPresent());
+    }
+
+    /** A status from a backup has the recovery ID 0, and never leads to a rejoin. */
+    private static boolean hasLaterPrimary(ServerStatus status, RecoveryHistory history) {
+        return status.recoveryId() > 0
+                && history.involving(status.primary()).stream()
+                        .anyMatch(later -> later.id() > status.recoveryId()
+                                && later.kind().replacesPrimary()
+                                && later.successor().equals(Optional.of(status.primary()))
+                                && history.attemptsUpTo(later).stream()
+                                        .noneMatch(attempt -> attempt.id() == status.recoveryId()));
+    }
+
+    private static boolean hasAllOf(Member primary, Instance server) {
+        return primary.instance()
+                .flatMap(instance -> instance.gtid().executed())
+                .flatMap(held -> server.gtid().executed().map(own -> UnreplicatedTransactions.of(own, held)))
+                .filter(GtidSet::isEmpty)
+                .isPresent();
     }
 
     private static Optional<ServerRepair> nextRepair(
@@ -89,6 +112,7 @@ final class RejoinRules {
                         ? facts.hasDowntimeSince(facts.key(), recovery.startedAt())
                         : facts.isDowntimedByOperator())
                 || primary.filter(member -> acceptsReplicas(member, facts.now()))
+                        .filter(member -> !status.has(ServerStatus.Flag.REJOIN_REFUSED) || hasAllOf(member, server))
                         .isEmpty()) {
             return Optional.empty();
         }

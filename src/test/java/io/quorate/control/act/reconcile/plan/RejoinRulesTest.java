@@ -61,9 +61,20 @@ class RejoinRulesTest {
         recordStep(firstUid, "db33:3306 rejoined: it replicates from db2:3306");
         assertThat(pendingRejoins()).isEmpty();
         pastRecoveries.addCompleted("db2", "db1");
-        assertThat(pendingRejoins()).containsExactly("db2 below db1");
+        assertThat(pendingRejoins()).containsExactly("db2 below db1", "db3 below db1");
         pastRecoveries.addCompleted("db1", "db4");
-        assertThat(pendingRejoins()).containsExactly("db1 below db4", "db2 below db4");
+        assertThat(pendingRejoins()).containsExactly("db1 below db4", "db2 below db4", "db3 below db4");
+    }
+
+    @Test
+    void aRefusedServerMayRejoinBelowALaterPrimary() {
+        String uid = pastRecoveries.addCompleted("db1", "db2");
+        recordStep(uid, "db1:3306 does not rejoin by itself: it has errant transactions");
+        assertThat(pendingRejoins()).isEmpty();
+
+        pastRecoveries.addCompleted("db2", "db3");
+
+        assertThat(pendingRejoins()).containsExactly("db1 below db3", "db2 below db3");
     }
 
     @Test
