@@ -34,4 +34,28 @@ class ExactSemiSyncTest {
             }
         });
     }
+
+    @Test
+    void tooManySemiSyncReplicasDoNotKeepARestartedPrimaryReadOnly() {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, "first", "second");
+            sim.configure(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, true);
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.server("primary").enableSemiSyncSource(Duration.ofDays(1));
+            for (String replica : List.of("first", "second")) {
+                sim.server(replica).setSemiSyncPriority(1);
+                sim.server(replica).enableSemiSyncReplica();
+            }
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            sim.start();
+            cluster.awaitRecovery();
+
+            List.of("primary", "first", "second").forEach(sim.faults()::kill);
+            List.of("primary", "first", "second")
+                    .forEach(host -> sim.faults().restart(host, /* isWritable= */ false, 0));
+
+            assertThat(sim.waitUntil(sim.server("primary")::isWritable, Duration.ofMinutes(1)))
+                    .isTrue();
+        });
+    }
 }

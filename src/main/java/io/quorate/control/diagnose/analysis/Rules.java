@@ -186,7 +186,7 @@ final class Rules {
                         .describe(f -> "The primary's writes may be locked: " + describeSemiSync(f)),
                 rule(PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS)
                         .precedes(lowerPriorityCodes)
-                        .when(primary(Rules::hasTooManySemiSyncReplicas))
+                        .when(primary(f -> hasTooManySemiSyncReplicas(f) && !shouldBeOpened(f)))
                         .describe(f -> "More semi-sync replicas than required: " + describeSemiSync(f)));
     }
 
