@@ -174,4 +174,25 @@ class ChangeDuringRoleChangeTest {
             assertThat(sim.server("db1").isReadOnly()).isTrue();
         });
     }
+
+    @Test
+    void aStoppedCandidateThatAnOperatorHasStartedKeepsRunningIfAnotherIsPromoted() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db2");
+            script.commit("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                sim.faults().startReplica("db2");
+                sim.faults().runAfter(Duration.ofMillis(300), script::crashLeader);
+            });
+
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+
+            sim.sleep(Duration.ofMinutes(2));
+            script.awaitCluster("db3", "db2");
+        });
+    }
 }

@@ -119,7 +119,19 @@ public record ServerIntent(
     }
 
     public boolean isStartedByHand(Instance server) {
-        return isStoppedReplica() && server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH));
+        return isNeverStartedOn(server)
+                && server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH));
+    }
+
+    /** As {@link #isStoppedReplica}. Quorate starts a stopped candidate too, but only below a donor. */
+    public boolean isNeverStartedOn(Instance server) {
+        return isStoppedReplica()
+                || (role == Role.CANDIDATE
+                        && !threads.io()
+                        && server.channel()
+                                .filter(current -> current.ioThread() != ThreadState.STOPPED
+                                        && previousSource.equals(Optional.of(current.source())))
+                                .isPresent());
     }
 
     /** Every source that Quorate has found on the server, or may have given it. */

@@ -111,7 +111,7 @@ public final class IntentWriter {
                     server.key(),
                     earlier.server(server.key()).map(entry::continuing).orElse(entry));
         } else if (threads.io()) {
-            update(server.key(), entry -> entry.isStoppedReplica() ? entry.withThreads(threads) : entry);
+            update(server.key(), entry -> entry.isNeverStartedOn(server) ? entry.withThreads(threads) : entry);
         }
     }
 
