@@ -191,7 +191,18 @@ final class RecoveryCheck {
                         !isSemiSyncEnforced || replica.instance().semiSync().replicaEnabled())
                 .toList();
         return !(checked.blocksWrites() || isSemiSyncEnforced)
-                || steadyReplicas.stream().allMatch(successor -> checked.canAcknowledge(successor, acknowledgers));
+                || steadyReplicas.stream()
+                        .allMatch(successor -> checked.canAcknowledge(successor, acknowledgers)
+                                && !(isSemiSyncEnforced && waitsForMoreThan(successor, acknowledgers)));
+    }
+
+    /** A server keeps its count when its cluster becomes unmanaged, and a failover never lowers it. */
+    private static boolean waitsForMoreThan(SimServer successor, List<SimServer> acknowledgers) {
+        return successor.isUp()
+                && successor.instance().semiSync().waitForReplicas()
+                        > acknowledgers.stream()
+                                .filter(replica -> replica != successor)
+                                .count();
     }
 
     private boolean mayBePromoted(SimServer replica) {
