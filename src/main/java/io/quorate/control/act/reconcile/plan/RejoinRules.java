@@ -67,9 +67,7 @@ final class RejoinRules {
                 && history.involving(status.primary()).stream()
                         .anyMatch(later -> later.id() > status.recoveryId()
                                 && later.kind().replacesPrimary()
-                                && later.successor().equals(Optional.of(status.primary()))
-                                && history.attemptsUpTo(later).stream()
-                                        .noneMatch(attempt -> attempt.id() == status.recoveryId()));
+                                && later.successor().equals(Optional.of(status.primary())));
     }
 
     private static boolean hasAllOf(Member primary, Instance server) {
