@@ -195,4 +195,24 @@ class ChangeDuringRoleChangeTest {
             script.awaitCluster("db3", "db2");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aStartByHandDuringTheRepointingOutlastsAnIsolatedLeader(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().isolateLeader(Duration.ofSeconds(4));
+                sim.faults().startReplica("db3");
+            });
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
 }

@@ -282,6 +282,10 @@ final class Repointing {
             return false;
         }
         adoptStartByHand(failedSteps.key());
+        if (context.intent().awaitCommit().isPresent()) {
+            // The next leader would not know that a stopped replica has to be started again.
+            return false;
+        }
         RecoveryConvergence.Result result = new RecoveryConvergence(context, context.guard(), failure.failed()::equals)
                 .runTowards(context.intent().current(), List.of(failedSteps.key()));
         progress.addParticipants(result.report());
