@@ -215,4 +215,29 @@ class ChangeDuringRoleChangeTest {
             script.awaitCluster("db2", "db3");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatIsStartedBeforeItsCatchUpKeepsRunningAfterARollback(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db2");
+            script.commit("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.STOP_REPLICATION), () -> sim.faults().startReplica("db2"));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.START_REPLICATION),
+                            () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
 }

@@ -119,4 +119,15 @@ public final class Progress {
     public static boolean isRepointedAndStarted(ServerStepsReport replica) {
         return replica.hasCompleted(Step.ChangeSource.class) && replica.hasCompleted(Step.StartReplication.class);
     }
+
+    /** Whether the server itself has refused a change of source by GTID. */
+    public static boolean hasRejectedSource(ServerStepsReport failedSteps) {
+        return failedSteps
+                .failure()
+                .filter(step -> step.step() instanceof Step.ChangeSource change
+                        && change.position().isEmpty())
+                .filter(step -> step.outcome().interruption().isEmpty()
+                        && !step.outcome().isEffectUnknown())
+                .isPresent();
+    }
 }

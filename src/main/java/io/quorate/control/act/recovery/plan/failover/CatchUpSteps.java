@@ -80,7 +80,9 @@ final class CatchUpSteps {
         InstanceKey key = successor.key();
         String channel = successor.channel().name();
         List<Step> steps = new ArrayList<>(isFirstDonor ? relayLogApplySteps(successor) : List.of());
-        steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
+        // If an operator has started the candidate since it was read, the change of source fails and so reveals that.
+        boolean isStopped = isFirstDonor && successor.wasStoppedByOperator();
+        steps.add(new Step.StopReplication(key, channel, isStopped ? Step.Threads.SQL : Step.Threads.BOTH));
         steps.addAll(PositioningMethod.GTID.changeSourceSteps(successor, donor.instance(), policy));
         steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         steps.add(new Step.AwaitExecuted(key, donor.copyableGtids().orElseThrow(), timeout));

@@ -14,11 +14,15 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.Blockage;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.ServerIntent;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +34,8 @@ import java.util.TreeSet;
 
 /** What a {@link PrimaryFailover} has learned and changed so far. Only the failover's thread changes it. */
 final class FailoverState {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
 
@@ -144,6 +150,26 @@ final class FailoverState {
                                 failure.latestPosition(replica).channels()))
                         .ifPresent(replica -> context.intent().add(replica, threads)));
         context.intent().proposeStop(planned.stoppedReplicas());
+    }
+
+    /**
+     * Proposes that a stopped replica keeps running if an operator has started it, and returns whether that is so. The planned
+     * steps have stopped the SQL thread again, so only the I/O thread shows the start.
+     */
+    boolean adoptStartByHand(InstanceKey replica) {
+        boolean isStarted = context.intent()
+                .current()
+                .server(replica)
+                .filter(entry -> !entry.threads().io())
+                .flatMap(entry -> context.probes().probe(replica, PROBE_TIMEOUT).filter(entry::isNeverStartedOn))
+                .flatMap(Instance::channel)
+                .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                .isPresent();
+        if (isStarted) {
+            context.intent().update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
+            context.intent().proposeAdditions();
+        }
+        return isStarted;
     }
 
     FencingSteps fencing() {

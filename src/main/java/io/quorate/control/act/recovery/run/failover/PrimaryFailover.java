@@ -260,6 +260,12 @@ public final class PrimaryFailover implements Procedure {
             state.replaceMeasurement(measurementAfterStall.get());
             return false;
         }
+        if (report.abortingFailure().filter(Progress::hasRejectedSource).isPresent()
+                && state.adoptStartByHand(candidate.key())) {
+            state.progress.addParticipants(report);
+            awaitIntent();
+            return false;
+        }
         if (!candidateSteps.evaluateReport(candidate, report)) {
             return false;
         }

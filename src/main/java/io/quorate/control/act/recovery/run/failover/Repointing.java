@@ -30,7 +30,6 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
@@ -271,17 +270,13 @@ final class Repointing {
 
     /** Whether a replica that has rejected its move by GTID now converges. The error may have passed, or the replica changed. */
     private boolean convergesAfter(ServerStepsReport failedSteps) {
-        boolean wasRejected = failedSteps
-                .failure()
-                .filter(step -> step.step() instanceof Step.ChangeSource change
-                        && change.position().isEmpty())
-                .filter(step -> step.outcome().interruption().isEmpty()
-                        && !step.outcome().isEffectUnknown())
-                .isPresent();
-        if (!wasRejected || context.intent().current().server(failedSteps.key()).isEmpty()) {
+        if (!Progress.hasRejectedSource(failedSteps)
+                || context.intent().current().server(failedSteps.key()).isEmpty()) {
             return false;
         }
-        adoptStartByHand(failedSteps.key());
+        if (state.adoptStartByHand(failedSteps.key())) {
+            startedByHand.add(failedSteps.key());
+        }
         if (context.intent().awaitCommit().isPresent()) {
             // The next leader would not know that a stopped replica has to be started again.
             return false;
@@ -291,25 +286,6 @@ final class Repointing {
         progress.addParticipants(result.report());
 
         return result.isComplete();
-    }
-
-    /** The planned steps have stopped the SQL thread again, so only the I/O thread shows an operator's start. */
-    private void adoptStartByHand(InstanceKey replica) {
-        boolean isStarted = context.intent()
-                        .current()
-                        .server(replica)
-                        .filter(ServerIntent::isStoppedReplica)
-                        .isPresent()
-                && context.probes()
-                        .probe(replica, PROBE_TIMEOUT)
-                        .flatMap(Instance::channel)
-                        .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
-                        .isPresent();
-        if (isStarted) {
-            startedByHand.add(replica);
-            context.intent().update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
-            context.intent().proposeAdditions();
-        }
     }
 
     /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
