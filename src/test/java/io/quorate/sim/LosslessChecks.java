@@ -88,11 +88,18 @@ final class LosslessChecks implements SimRaft.Listener {
                 .filter(recovery -> recovery.successor().isPresent()
                         && recovery.failure().key().equals(write.server().key()))
                 .anyMatch(recovery -> write.acknowledgedAtNanos() > Invariants.toSimulatedNanos(recovery.startedAt())
-                        && recovery.result()
-                                .orElseThrow()
-                                .lostReplicas()
-                                .containsAll(
-                                        write.receivers().stream().map(sim::key).toList()));
+                        && write.receivers().stream().allMatch(host -> wasLeftBehind(sim, sim.key(host), recovery)));
+    }
+
+    /** A replica that fails while it is repointed is not in the recovery's result, but has a status. */
+    private static boolean wasLeftBehind(Simulation sim, InstanceKey replica, RecoveryRecord recovery) {
+        return recovery.result().orElseThrow().lostReplicas().contains(replica)
+                || sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(replica)
+                        .filter(status -> status.recoveryId() == recovery.id() && status.isUnresolved())
+                        .isPresent();
     }
 
     private boolean isToleratedAndReported(Write write) {

@@ -214,13 +214,20 @@ final class WholeCheck {
     private boolean lacksAcknowledgers(SimServer primary) {
         return checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
                 ? cluster.hasLeftoverSemiSync()
-                        || checked.servers().stream().anyMatch(server -> server != primary && !follows(server, primary))
+                        || checked.servers().stream()
+                                .anyMatch(server -> server != primary
+                                        && (!follows(server, primary) || hasDivergedFrom(server, primary)))
                 : checked.blocksWrites()
                         && !checked.canAcknowledge(
                                 primary,
                                 cluster.replicas().stream()
                                         .filter(replica -> !checked.isTampered(replica))
                                         .toList());
+    }
+
+    /** Such a replica skips the commits that have reused its GTIDs, and so never acknowledges them. */
+    private boolean hasDivergedFrom(SimServer replica, SimServer primary) {
+        return faults.hasLostData(primary) && sim.tags(replica.name()).containsKey(IncompleteData.TAG);
     }
 
     private boolean hasCriticalFinding() {
