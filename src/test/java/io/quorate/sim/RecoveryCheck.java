@@ -100,6 +100,7 @@ final class RecoveryCheck {
                 || !allowsFailover()
                 || hasPreviewRuledOutFailover()
                 || isKnownLossRefused()
+                || isPossibleLossRefused()
                 || !isNoReplicaInDoubt
                 || hasJustRestartedAsAcknowledger(steadyReplicas)
                 || steadyReplicas.size() < checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS)
@@ -134,6 +135,13 @@ final class RecoveryCheck {
                                 && failure.replicas.stream()
                                         .noneMatch(replica -> replica.executed().contains(written)))
                         .isPresent();
+    }
+
+    /** While the guarantee is suspended, only the primary could prove that a replica has its last commit. */
+    private boolean isPossibleLossRefused() {
+        return checked.isLossless()
+                && checked.setting(DurabilityKeys.REFUSE_POSSIBLE_LOSS)
+                && !LosslessChecks.recordOf(sim, failure.server.key()).isGuaranteed();
     }
 
     private boolean hasPreviewRuledOutFailover() {
