@@ -253,4 +253,47 @@ class ThirdFaultTest {
                     .contains(FindingCode.DURABILITY_DEGRADED.apiName());
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatHasLostTransactionsIsReplacedAlthoughItHasAReplica(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+            Write write = script.commit("db1");
+            sim.await("the row on db4", () -> sim.server("db4").hasRowOf(write));
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                script.crashLeader();
+                script.restart("db2", /* isWritable= */ false, 1);
+            });
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db3", "db2");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @Test
+    void aCandidateThatHasLostTransactionsIsNotReplacedIfOnlyItsReplicaHasThem() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                script.crashLeader();
+                script.restart("db2", /* isWritable= */ false, 1);
+            });
+
+            Write write = script.killPrimaryAheadOf("db3");
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db4").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db3").hasRowOf(write)).isFalse();
+            assertThat(sim.servers()).noneMatch(server -> server.isWritable());
+        });
+    }
 }

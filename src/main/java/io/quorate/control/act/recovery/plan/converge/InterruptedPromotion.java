@@ -130,9 +130,25 @@ public record InterruptedPromotion(
                         + missing.toLine());
     }
 
-    /** Any replica of the candidate may hold its writes, also one that it had before the recovery. */
-    public boolean hasReplicas() {
-        return others.get().stream().anyMatch(this::followsCandidate);
+    /** Whether the recovery has repointed a replica to the candidate, or an earlier replica of it may hold the only copy of a commit. */
+    public boolean isNeededForReplicas() {
+        List<InstanceKey> moved = recovery.intent().orElseThrow().stoppedReplicas();
+        boolean mayHaveWrites =
+                isPublished || probe.filter(Instance::isReadOnly).isEmpty();
+        return others.get().stream()
+                .filter(this::followsCandidate)
+                .anyMatch(
+                        replica -> mayHaveWrites || moved.contains(replica.key()) || !isCoveredByOneOf(moved, replica));
+    }
+
+    private boolean isCoveredByOneOf(List<InstanceKey> servers, Instance replica) {
+        GtidSet received = LostTransactions.receivedGtids(replica).orElse(null);
+        return received != null
+                && others.get().stream()
+                        .filter(other -> servers.contains(other.key()) && !followsCandidate(other))
+                        .flatMap(other -> other.gtid().executed().stream())
+                        .anyMatch(executed ->
+                                UnreplicatedTransactions.of(received, executed).isEmpty());
     }
 
     private boolean followsCandidate(Instance server) {

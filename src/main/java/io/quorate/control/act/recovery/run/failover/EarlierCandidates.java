@@ -100,7 +100,7 @@ final class EarlierCandidates {
                 .map(gtids -> key + " lacks transactions that the interrupted recovery had found: " + gtids.toLine());
         Optional<String> restartLoss =
                 promotion.restartLoss().or(() -> missing.filter(loss -> promotion.hasRestarted()));
-        if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key)) && !promotion.hasReplicas()) {
+        if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key)) && !promotion.isNeededForReplicas()) {
             String loss = (restartLoss.isPresent() ? " lost" : " may have lost") + " transactions in a restart";
             state.recordError(key + loss + " during its promotion");
             fence(key, "it" + loss);
