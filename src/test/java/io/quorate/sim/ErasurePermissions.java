@@ -2,10 +2,12 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.SimServer;
 import java.util.ArrayList;
@@ -64,6 +66,16 @@ final class ErasurePermissions implements SimRaft.Listener {
                 failedServers.putIfAbsent(
                         recovery.uid(), sim.network().server(recovery.failure().key()));
             }
+        }
+        if (change instanceof ClusterChange.SetPolicy) {
+            // A new policy also covers a replaced primary that is still waiting to rejoin.
+            sim.state().recoveries().serverStatuses().all().stream()
+                    .filter(status -> status.isFenced() && status.key().equals(status.failed()))
+                    .filter(status -> !status.has(ServerStatus.Flag.REJOIN_REFUSED))
+                    .flatMap(status -> sim.state().recoveries().recovery(status.recoveryUid()).stream())
+                    .filter(recovery -> recovery.successor().isPresent() && failedServers.containsKey(recovery.uid()))
+                    .forEach(recovery -> onPrimaryReplaced(
+                            failedServers.get(recovery.uid()), recovery.result().orElseThrow()));
         }
         if (change instanceof RecoveryChange.ResolveRecovery resolution
                 && transition.outcome().isDone()) {

@@ -80,6 +80,7 @@ final class HarmCheck {
                         && !(server.isRejectedBySource() && faults.hasSourceLostData(server))
                         && !(server.isApplierBroken()
                                 && !cluster.primary().executed().contains(server.executed()))
+                        && !isFencedWithOwnWrites(server)
                         && !isIndirectReplica(server)
                         && !hasFollowedReplacedPrimary(server)
                         && !needsManualRejoin(server)
@@ -199,6 +200,18 @@ final class HarmCheck {
                 && checked.servers().stream()
                         .anyMatch(server -> server.isRejectedBySource()
                                 && !primary.heldWrites().containsAll(server.heldWrites()));
+    }
+
+    /** A candidate took writes while it was out of reach. Only a person may give them up. */
+    private boolean isFencedWithOwnWrites(SimServer server) {
+        return sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(status -> status.isFenced() && status.role() == ServerStatus.Role.CANDIDATE)
+                        .isPresent()
+                && !cluster.primary().heldWrites().containsAll(server.heldWrites())
+                && hasCriticalFinding();
     }
 
     /** {@code RecoveryPeriodBlockSeconds} forbids the failover of a new primary until an operator has acknowledged the last one. */
