@@ -384,6 +384,30 @@ class CopyTest {
         return successor;
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCopyIsNotAttachedToAPrimaryThatWasReplacedAndHasReturned(Flavor flavor) {
+        Simulation.run(sim -> {
+            startWithEmptyServer(sim, flavor);
+            var unused = beginAdding(sim);
+            sim.await("the copy", () -> phase(sim, "db4").isPresent());
+            sim.sleep(Duration.ofMillis(200));
+            // The donor gets none of the successor's transactions, so the old primary could serve the copy.
+            sim.faults()
+                    .stopReplica(PendingCopy.inTags(tags(sim, "db4"))
+                            .orElseThrow()
+                            .donor()
+                            .host());
+
+            sim.faults().kill("db1");
+            String successor = sim.awaitRecovery().successor().orElseThrow().host();
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            assertThat(phase(sim, "db4")).isPresent();
+
+            assertEndsAsReplica(sim, "db4", successor);
+        });
+    }
+
     @Test
     void aFormerPrimaryIsRebuiltOnlyAfterTheExport() {
         Simulation.run(sim -> {

@@ -19,6 +19,7 @@ import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -77,6 +78,39 @@ final class CopyTracker {
 
     private InstanceKey source() {
         return operation.namedServers().get(1);
+    }
+
+    /**
+     * Ends the operation after its copy if a failover has replaced the source since this call. The reconciler then attaches
+     * the server to the new primary.
+     */
+    StepGuard untilSourceIsReplaced() {
+        if (current.isEmpty() || isSourceLeftBehind()) {
+            return StepGuard.ALLOW_ALL;
+        }
+        return new StepGuard() {
+            @Override
+            public Optional<String> rejectionReason() {
+                return current.filter(copy -> copy.phase() == Phase.ATTACHING && isSourceLeftBehind())
+                        .map(copy -> source() + " has been replaced during the copy; " + server()
+                                + " is attached to the new primary in the background");
+            }
+
+            @Override
+            public Optional<String> reasonNotToSetReadOnly() {
+                return Optional.empty();
+            }
+        };
+    }
+
+    private boolean isSourceLeftBehind() {
+        return services.log()
+                .state()
+                .recoveries()
+                .serverStatuses()
+                .of(source())
+                .filter(ServerStatus::isLeftBehind)
+                .isPresent();
     }
 
     private Map<String, String> storedTags() {

@@ -321,7 +321,7 @@ final class OperationRun {
             return refused(unprepared.get());
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard = leaderAndShutdownGuard.and(precedence);
+        StepGuard guard = leaderAndShutdownGuard.and(precedence).and(copyTracker.untilSourceIsReplaced());
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
         PlanReport report = new PlanExecutor(writers, tasks, new TagStateStore(services, probedTopology))
