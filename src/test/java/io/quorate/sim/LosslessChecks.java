@@ -81,14 +81,18 @@ final class LosslessChecks implements SimRaft.Listener {
                 .toNanos();
         return cluster.recoveries().stream()
                 .filter(recovery -> write.receivers().stream()
-                        .allMatch(host -> sim.faults()
-                                .hadOutage(
-                                        sim.server(host),
-                                        Invariants.toSimulatedNanos(recovery.startedAt()) - pollNanos)))
+                        .allMatch(host ->
+                                sim.faults().hadOutage(sim.server(host), firstStartNanos(sim, recovery) - pollNanos)))
                 .filter(recovery -> recovery.successor().isPresent()
                         && recovery.failure().key().equals(write.server().key()))
-                .anyMatch(recovery -> write.acknowledgedAtNanos() > Invariants.toSimulatedNanos(recovery.startedAt())
+                .anyMatch(recovery -> write.acknowledgedAtNanos() > firstStartNanos(sim, recovery)
                         && write.receivers().stream().allMatch(host -> wasLeftBehind(sim, sim.key(host), recovery)));
+    }
+
+    /** A resumed failover began with its first attempt. */
+    private static long firstStartNanos(Simulation sim, RecoveryRecord recovery) {
+        return Invariants.toSimulatedNanos(
+                sim.state().recoveries().attemptsUpTo(recovery).get(0).startedAt());
     }
 
     /** A replica that fails while it is repointed is not in the recovery's result, but has a status. */
