@@ -398,4 +398,23 @@ class LeftoverTakeoversTest {
             assertThat(sim.server("db4").source()).isPresent().isNotEqualTo(Optional.of(sim.key("db2")));
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTakeoverLeavesAPrimaryAloneThatHasRestartedSinceItsPlanning(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ofSeconds(3), values -> true);
+            sim.servers().forEach(server -> server.setConnectRetry(Duration.ofSeconds(1)));
+            script.start();
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofMillis(500));
+
+            script.restart("db1", /* isWritable= */ true, 0);
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.awaitCluster("db1", "db2");
+        });
+    }
 }

@@ -292,7 +292,14 @@ final class TakeoverPreflight {
                 return change;
             }
             Optional<String> lag = new CatchUpTrial(context, plan, policy).run();
-            return lag.isPresent() ? lag : blockingClient(plan.primary());
+            if (lag.isPresent()) {
+                return lag;
+            }
+            // A restart can lose transactions and settings, and would keep a rollback from restoring writes.
+            Duration uptime = context.connections().to(plan.primary()).uptime();
+            return uptime.compareTo(plan.pair().oldPrimary().uptime()) < 0
+                    ? Optional.of(plan.primary() + " has restarted meanwhile")
+                    : blockingClient(plan.primary());
         } catch (ServerException | RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
