@@ -409,6 +409,28 @@ class CopyTest {
     }
 
     @Test
+    void aCopyThatIsNotAttachedYetDoesNotTakeOverItsCluster() {
+        Simulation.run(sim -> {
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.addLoad(Duration.ofMillis(200));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(5));
+            sim.server("db2").stopReplication(ReplicationThreads.BOTH);
+            sim.sleep(Duration.ofSeconds(1));
+            var unused = begin(sim, new Rebuild(sim.key("db2"), sim.key("db1"), ERASE));
+            sim.await("the restart", () -> phase(sim, "db2").equals(Optional.of(Phase.RESTARTING)));
+
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofSeconds(20));
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+
+            sim.await("db1 to be writable", sim.server("db1")::isWritable);
+            sim.await("db2 to replicate", sim.server("db2")::isReplicating);
+        });
+    }
+
+    @Test
     void aFormerPrimaryIsRebuiltOnlyAfterTheExport() {
         Simulation.run(sim -> {
             String successor = returnWithErrantTransaction(sim, exports.toString());

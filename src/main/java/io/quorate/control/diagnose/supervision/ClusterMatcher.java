@@ -52,7 +52,7 @@ public final class ClusterMatcher {
     static final Duration NEW_PRIMARY_CONFIRMED_AFTER = Duration.ofSeconds(3);
 
     public enum PrimaryState {
-        /** A failover has replaced the primary, so no recorded cluster moves to this topology. */
+        /** A failover has replaced the primary, or it is receiving a copy, so no recorded cluster moves to this topology. */
         FENCED,
         UNREACHABLE,
         READ_ONLY,

@@ -14,10 +14,12 @@ import io.quorate.control.diagnose.supervision.ClusterMatcher.PrimaryState;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Downtime;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.claims.Claim;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,7 +205,10 @@ public final class ClusterIdAssigner {
     }
 
     private static PrimaryState stateOf(Member primary, ServerStatuses statuses) {
-        if (statuses.isFenced(primary.key())) {
+        // The recipient of a copy has no source yet, but is no primary.
+        boolean isBeingCopied = primary.annotations().tags().containsKey(Claim.COPY_TAG)
+                && primary.instance().filter(Instance::isReadOnly).isPresent();
+        if (statuses.isFenced(primary.key()) || isBeingCopied) {
             return PrimaryState.FENCED;
         }
         if (!primary.isLastCheckValid()) {
