@@ -124,7 +124,9 @@ final class PromotionChecks implements SimRaft.Listener {
         for (SimServer serverWithCommit : cluster.untamperedServers()) {
             Optional<Write> missingWrite =
                     missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
-            if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
+            if (missingWrite.isEmpty()
+                    || faults.wasImpaired(serverWithCommit, since)
+                    || hasFetchedFromReturnedPrimary(serverWithCommit, failedPrimary, recovery)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "
@@ -135,6 +137,14 @@ final class PromotionChecks implements SimRaft.Listener {
                 loop.fail(new InvariantViolation(Invariant.COMPLETE_SUCCESSOR, loss));
             }
         }
+    }
+
+    /** An operator has started the replica, and the primary came back once the candidate's replication had been reset. */
+    private boolean hasFetchedFromReturnedPrimary(SimServer replica, SimServer failedPrimary, RecoveryRecord recovery) {
+        Faults faults = simulation.faults();
+        return faults.wasStartedDuring(replica, recovery)
+                && faults.outages(failedPrimary).stream()
+                        .anyMatch(period -> !period.isOngoing() && period.endNanos > firstRecoveryStartNanos(recovery));
     }
 
     private boolean isLossAllowedIfReported(
