@@ -2,11 +2,11 @@ package io.quorate.health.findings;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
-import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.InstanceKey;
@@ -261,8 +261,7 @@ final class PrimaryFailureRules {
         Instant since = facts.unreachableSince(primary).orElse(Instant.MAX);
         return facts.history().involving(primary.key()).stream()
                 .filter(attempt -> attempt.startedAt().isAfter(since) && !attempt.wasAbandoned())
-                .filter(attempt ->
-                        RecoveryRequest.designatedSuccessorOf(attempt).equals(Optional.of(candidate)))
+                .filter(attempt -> DesignatedSuccessor.of(attempt).equals(Optional.of(candidate)))
                 .filter(attempt -> attempt.intent()
                         .flatMap(RecoveryRecord.RecoveryIntent::successor)
                         .isPresent())

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -34,7 +35,6 @@ public record RecoveryRequest(
 
     // The log format has no fields for an operator's options, so they are stored as evidence. Do not reword these.
     private static final String FORCED = "requested by an operator";
-    private static final String SUCCESSOR = "requested successor: ";
     private static final String SKIPS_HOOKS = "requested without hooks";
 
     public static RecoveryRequest automatic(
@@ -52,7 +52,7 @@ public record RecoveryRequest(
         List<String> evidence = new ArrayList<>(failure.evidence());
         if (kind != RecoveryKind.TAKEOVER) {
             evidence.add(FORCED);
-            designatedSuccessor.ifPresent(successor -> evidence.add(SUCCESSOR + successor.toUriAuthority()));
+            designatedSuccessor.ifPresent(successor -> evidence.add(DesignatedSuccessor.toEvidence(successor)));
             if (skipsHooks) {
                 evidence.add(SKIPS_HOOKS);
             }
@@ -84,17 +84,9 @@ public record RecoveryRequest(
                 Optional.of(interruptedRecovery.kind()),
                 topology,
                 hasChosenSuccessor || evidence.contains(FORCED),
-                designatedSuccessorOf(interruptedRecovery),
+                DesignatedSuccessor.of(interruptedRecovery),
                 evidence.contains(SKIPS_HOOKS),
                 Optional.of(interruptedRecovery));
-    }
-
-    /** The replica that an operator named for this recovery. */
-    public static Optional<InstanceKey> designatedSuccessorOf(RecoveryRecord recovery) {
-        return recovery.failure().evidence().stream()
-                .filter(line -> line.startsWith(SUCCESSOR))
-                .findFirst()
-                .flatMap(line -> InstanceKey.parse(line.substring(SUCCESSOR.length())));
     }
 
     public boolean isTakeover() {
