@@ -1,13 +1,10 @@
 package io.quorate.control.act.recovery.plan.failover;
 
-import io.quorate.base.text.ShellWord;
-import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.CandidateVerdict;
-import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Drawback;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.Measurement;
@@ -19,13 +16,12 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.control.act.recovery.plan.Refusal;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
+import io.quorate.control.act.recovery.plan.failover.LossJudgement.Positions;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
-import io.quorate.model.intent.RequiredGtids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -209,13 +205,6 @@ public final class DeadPrimaryPlanner {
         return decide(failure, measurement, Positions.FROZEN);
     }
 
-    private enum Positions {
-        /** The replicas may still receive transactions, so none is known to be lost. */
-        CHANGING,
-        DISCONNECTED,
-        FROZEN
-    }
-
     private PlanResult decide(PrimaryFailure failure, Measurement measurement, Positions positions) {
         CandidateSet candidateSet = CandidateSet.of(failure, measurement.positions());
         Eligibility eligibility = checkEligibility(failure, candidateSet, measurement, /* isMeasured= */ true);
@@ -225,104 +214,16 @@ public final class DeadPrimaryPlanner {
         }
         Selection selection = new Selection(failure, candidateSet, eligibility, policy);
         Selection.Winner winner = selection.winner();
-        Optional<Loss> loss =
-                positions == Positions.CHANGING ? Optional.empty() : UnreceivedTransactions.of(failure, candidateSet);
-        Optional<AcknowledgerQuorum> quorum = AcknowledgerQuorum.of(failure, policy);
-        boolean isSuspended = SuspendedGuarantee.appliesTo(failure, policy);
-        boolean isLossUnacknowledged = !isSuspended
-                && loss.flatMap(missing -> quorum.filter(members -> members.wasWaitingForAcknowledgement(missing)))
-                        .isPresent();
-        boolean hasKnownLoss =
-                !selection.replicasAhead(winner).isEmpty() || (loss.isPresent() && !isLossUnacknowledged);
-        // This refusal comes first, because naming a successor does not override it.
-        List<String> lossDescriptions = new ArrayList<>(selection.lossDescriptions(winner));
-        loss.ifPresent(knownLoss -> lossDescriptions.add(knownLoss.describe(failure.failed())));
-        Optional<String> missing =
-                positions == Positions.CHANGING ? Optional.empty() : describeMissingRequired(failure, winner);
-        if ((hasKnownLoss || missing.isPresent()) && policy.constraints().refusesKnownLoss()) {
-            String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
-            return new Refusal(
-                    (hasKnownLoss ? lossDescriptions.stream() : missing.stream())
-                            .map(description -> description + " (" + setting + ")")
-                            .toList(),
-                    selection.verdicts(winner));
-        }
-        Optional<CommitRisk> risk = quorum.map(
-                        members -> members.doubts(measurement, candidateSet, winner.catchUp(), loss))
-                .filter(doubts -> !doubts.isEmpty())
-                .map(doubts -> new CommitRisk(
-                        hasKnownLoss ? Certainty.KNOWN : Certainty.POSSIBLE,
-                        "acknowledged commits may be missing on "
-                                + winner.candidate().key() + ": " + String.join("; ", doubts)));
-        boolean isTolerated = false;
-        if (risk.isEmpty() && isSuspended) {
-            risk = SuspendedGuarantee.risk(failure, candidateSet, lossDescriptions, positions != Positions.FROZEN);
-            isTolerated = risk.isPresent()
-                    && SuspendedGuarantee.tolerates(policy, risk.get().certainty());
-        }
-        if (risk.isPresent() && !isTolerated && failure.designatedSuccessor().isEmpty()) {
-            return new Refusal(
-                    List.of(risk.get().description()),
-                    selection.verdicts(winner),
-                    Optional.of("bring " + failure.failed() + (isSuspended ? "" : " or the missing replicas")
-                            + " back, or accept the possible" + " loss by naming the successor: "
-                            + recoverCommand(failure, winner.candidate().key())));
-        }
-        if (failure.designatedSuccessor().isEmpty()
-                && selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
-            String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
-                    + " back, or accept their loss by naming the successor: "
-                    + recoverCommand(failure, winner.candidate().key());
-            return new Refusal(
-                    selection.lossDescriptions(winner).stream()
-                            .map(description -> description + remedy)
-                            .toList(),
-                    selection.verdicts(winner));
-        }
-        Optional<Refusal> refusalForMissing = missing.flatMap(
-                description -> refusalForKnownLoss(failure, winner.candidate().key(), description));
-        if (refusalForMissing.isPresent()) {
-            return new Refusal(
-                    refusalForMissing.get().reasons(),
-                    selection.verdicts(winner),
-                    refusalForMissing.get().remedy());
-        }
-        return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss, risk);
-    }
-
-    private static Optional<String> describeMissingRequired(PrimaryFailure failure, Selection.Winner winner) {
-        Candidate successor = winner.candidate();
-        return failure.required()
-                .flatMap(required -> successor.receivedGtids().map(required::subtract))
-                .map(missing -> winner.catchUp().donors().stream()
-                        .flatMap(donor -> donor.copyableGtids().stream())
-                        .reduce(missing, GtidSet::subtract))
-                .filter(missing -> !missing.isEmpty())
-                .map(missing -> RequiredGtids.describeMissing(successor.key(), missing));
+        LossJudgement losses =
+                new LossJudgement(failure, policy, measurement, candidateSet, selection, winner, positions);
+        return losses.refusal()
+                .<PlanResult>map(r -> r)
+                .orElseGet(() -> plan(failure, candidateSet, measurement, selection, winner, losses));
     }
 
     /** Why the successor must not be promoted without transactions that the cluster is known to have had; empty if it may. */
     public Optional<Refusal> refusalForKnownLoss(PrimaryFailure failure, InstanceKey successor, String loss) {
-        if (policy.constraints().refusesKnownLoss()) {
-            String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
-            return Optional.of(Refusal.of(loss + " (" + setting + ")", List.of()));
-        }
-        boolean needsOperator = AcknowledgerQuorum.of(failure, policy).isPresent()
-                || (SuspendedGuarantee.appliesTo(failure, policy)
-                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
-        if (!needsOperator || failure.designatedSuccessor().isPresent()) {
-            return Optional.empty();
-        }
-        return Optional.of(new Refusal(
-                List.of(loss + "; they may be acknowledged commits"),
-                List.of(),
-                Optional.of("bring " + failure.failed()
-                        + " or the missing replicas back, or accept the loss by naming the successor: "
-                        + recoverCommand(failure, successor))));
-    }
-
-    private static String recoverCommand(PrimaryFailure failure, InstanceKey successor) {
-        return "quorate-client recover -i " + ShellWord.of(failure.failed()) + " -d " + ShellWord.of(successor);
+        return LossJudgement.refusalForKnownLoss(failure, policy, successor, loss);
     }
 
     private RecoveryPlan plan(
@@ -331,9 +232,7 @@ public final class DeadPrimaryPlanner {
             Measurement measurement,
             Selection selection,
             Selection.Winner winner,
-            List<String> lossDescriptions,
-            Optional<Loss> loss,
-            Optional<CommitRisk> acceptedRisk) {
+            LossJudgement losses) {
         Candidate successor = winner.candidate();
         CatchUp catchUp = winner.catchUp();
         // Replicas of a dead co-primary may lack the other co-primary's own writes, so they cannot start at the end of
@@ -359,13 +258,13 @@ public final class DeadPrimaryPlanner {
                 steps.repoint(successor.instance(), repointPlan.moves()),
                 new FencingSteps(policy, failure).fence(failure.failed()),
                 repointPlan.lostReplicas(),
-                lossDescriptions,
+                losses.descriptions(),
                 selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
-                loss,
+                losses.unreceived(),
                 selection.verdicts(winner),
                 candidateSet.recoveryMethodName(),
                 roles,
-                acceptedRisk);
+                losses.risk());
     }
 
     /** The failed primary's transactions that the candidate has or can copy; empty if they are unknown. */

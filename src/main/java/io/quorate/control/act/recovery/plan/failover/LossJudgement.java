@@ -1,0 +1,179 @@
+package io.quorate.control.act.recovery.plan.failover;
+
+import io.quorate.base.text.ShellWord;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.recovery.plan.CandidateVerdict;
+import io.quorate.control.act.recovery.plan.CommitRisk;
+import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.Refusal;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits.Certainty;
+import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.RequiredGtids;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What promoting the winner of a {@link Selection} would lose, and whether the failover may accept that. Pure. */
+final class LossJudgement {
+
+    /** How final the replicas' positions are. */
+    enum Positions {
+        /** The replicas may still receive transactions, so none is known to be lost. */
+        CHANGING,
+        DISCONNECTED,
+        FROZEN
+    }
+
+    private final PrimaryFailure failure;
+    private final RecoveryPolicy policy;
+    private final Selection selection;
+    private final Selection.Winner winner;
+    private final boolean isSuspended;
+    private final Optional<Loss> unreceived;
+    private final Optional<String> missingRequired;
+    private final List<String> descriptions;
+    private final boolean hasKnownLoss;
+    private final Optional<CommitRisk> risk;
+    private final boolean isRiskTolerated;
+
+    LossJudgement(
+            PrimaryFailure failure,
+            RecoveryPolicy policy,
+            Measurement measurement,
+            CandidateSet candidateSet,
+            Selection selection,
+            Selection.Winner winner,
+            Positions positions) {
+        this.failure = failure;
+        this.policy = policy;
+        this.selection = selection;
+        this.winner = winner;
+        this.isSuspended = SuspendedGuarantee.appliesTo(failure, policy);
+        boolean isFinal = positions != Positions.CHANGING;
+        this.unreceived = isFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
+        this.missingRequired = isFinal ? describeMissingRequired(failure, winner) : Optional.empty();
+        this.descriptions = Stream.concat(
+                        selection.lossDescriptions(winner).stream(),
+                        unreceived.map(loss -> loss.describe(failure.failed())).stream())
+                .toList();
+
+        Optional<AcknowledgerQuorum> quorum = AcknowledgerQuorum.of(failure, policy);
+        boolean isUnacknowledged = !isSuspended
+                && unreceived
+                        .flatMap(loss -> quorum.filter(members -> members.wasWaitingForAcknowledgement(loss)))
+                        .isPresent();
+        this.hasKnownLoss = !selection.replicasAhead(winner).isEmpty() || (unreceived.isPresent() && !isUnacknowledged);
+
+        List<String> doubts = quorum.map(
+                        members -> members.doubts(measurement, candidateSet, winner.catchUp(), unreceived))
+                .orElse(List.of());
+        if (!doubts.isEmpty()) {
+            this.risk = Optional.of(new CommitRisk(
+                    hasKnownLoss ? Certainty.KNOWN : Certainty.POSSIBLE,
+                    "acknowledged commits may be missing on "
+                            + winner.candidate().key() + ": " + String.join("; ", doubts)));
+        } else if (isSuspended) {
+            this.risk = SuspendedGuarantee.risk(failure, candidateSet, descriptions, positions != Positions.FROZEN);
+        } else {
+            this.risk = Optional.empty();
+        }
+        this.isRiskTolerated = doubts.isEmpty()
+                && risk.filter(found -> SuspendedGuarantee.tolerates(policy, found.certainty()))
+                        .isPresent();
+    }
+
+    /** The failed primary's transactions that no replica has received. */
+    Optional<Loss> unreceived() {
+        return unreceived;
+    }
+
+    List<String> descriptions() {
+        return descriptions;
+    }
+
+    /** The risk to acknowledged commits. The failover accepts it unless there is a {@link #refusal}. */
+    Optional<CommitRisk> risk() {
+        return risk;
+    }
+
+    Optional<Refusal> refusal() {
+        List<CandidateVerdict> verdicts = selection.verdicts(winner);
+        InstanceKey successor = winner.candidate().key();
+        // This refusal comes first, because naming a successor does not override it.
+        if ((hasKnownLoss || missingRequired.isPresent())
+                && policy.constraints().refusesKnownLoss()) {
+            return Optional.of(new Refusal(
+                    (hasKnownLoss ? descriptions.stream() : missingRequired.stream())
+                            .map(loss -> withForbiddingSetting(loss, policy))
+                            .toList(),
+                    verdicts));
+        }
+        if (failure.designatedSuccessor().isPresent()) {
+            return Optional.empty();
+        }
+        if (risk.isPresent() && !isRiskTolerated) {
+            return Optional.of(new Refusal(
+                    List.of(risk.get().description()),
+                    verdicts,
+                    Optional.of("bring " + failure.failed() + (isSuspended ? "" : " or the missing replicas")
+                            + " back, or accept the possible loss by naming the successor: "
+                            + recoverCommand(failure, successor))));
+        }
+        if (selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
+            String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
+                    + " back, or accept their loss by naming the successor: "
+                    + recoverCommand(failure, successor);
+            return Optional.of(new Refusal(
+                    selection.lossDescriptions(winner).stream()
+                            .map(description -> description + remedy)
+                            .toList(),
+                    verdicts));
+        }
+        return missingRequired
+                .flatMap(loss -> refusalForKnownLoss(failure, policy, successor, loss))
+                .map(refusal -> new Refusal(refusal.reasons(), verdicts, refusal.remedy()));
+    }
+
+    /** As {@link DeadPrimaryPlanner#refusalForKnownLoss}. */
+    static Optional<Refusal> refusalForKnownLoss(
+            PrimaryFailure failure, RecoveryPolicy policy, InstanceKey successor, String loss) {
+        if (policy.constraints().refusesKnownLoss()) {
+            return Optional.of(Refusal.of(withForbiddingSetting(loss, policy), List.of()));
+        }
+        boolean needsOperator = AcknowledgerQuorum.of(failure, policy).isPresent()
+                || (SuspendedGuarantee.appliesTo(failure, policy)
+                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
+        if (!needsOperator || failure.designatedSuccessor().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refusal(
+                List.of(loss + "; they may be acknowledged commits"),
+                List.of(),
+                Optional.of("bring " + failure.failed()
+                        + " or the missing replicas back, or accept the loss by naming the successor: "
+                        + recoverCommand(failure, successor))));
+    }
+
+    private static Optional<String> describeMissingRequired(PrimaryFailure failure, Selection.Winner winner) {
+        Candidate successor = winner.candidate();
+        return failure.required()
+                .flatMap(required -> successor.receivedGtids().map(required::subtract))
+                .map(missing -> winner.catchUp().donors().stream()
+                        .flatMap(donor -> donor.copyableGtids().stream())
+                        .reduce(missing, GtidSet::subtract))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> RequiredGtids.describeMissing(successor.key(), missing));
+    }
+
+    private static String withForbiddingSetting(String loss, RecoveryPolicy policy) {
+        return loss + " (" + policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS)
+                + ")";
+    }
+
+    private static String recoverCommand(PrimaryFailure failure, InstanceKey successor) {
+        return "quorate-client recover -i " + ShellWord.of(failure.failed()) + " -d " + ShellWord.of(successor);
+    }
+}
