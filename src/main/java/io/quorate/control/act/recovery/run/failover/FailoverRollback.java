@@ -7,6 +7,7 @@ import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.intent.ServerIntent;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -25,7 +26,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
         InstanceKey primary = context.intent().current().primary();
         boolean isReplaced = !primary.equals(state.failure.failed());
         if (isReplaced) {
-            listUnreachableReplicas();
+            listUnrecordedReplicas();
             state.publish(primary, Optional.empty());
             state.progress.lostReplicas().remove(primary);
         }
@@ -43,12 +44,18 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
                 interruption);
     }
 
-    /** The interrupted attempt has published its successor, but has not recorded the replicas that it could not reach. */
-    private void listUnreachableReplicas() {
+    /** The interrupted attempt has published its successor, but has not recorded the replicas that it could not reach. Some may be back. */
+    private void listUnrecordedReplicas() {
         InstanceKey failed = state.failure.failed();
         for (Member replica : state.failure.topology().replicasOf(failed)) {
-            if (!replica.isLastCheckValid()
-                    && context.intent().current().server(replica.key()).isEmpty()) {
+            if (context.intent().current().server(replica.key()).isPresent()) {
+                continue;
+            }
+            if (replica.isLastCheckValid()) {
+                replica.channel()
+                        .ifPresent(channel -> context.intent()
+                                .add(replica.instance().orElseThrow(), ServerIntent.Threads.startedIn(channel)));
+            } else {
                 state.progress.addLostReplica(replica.key(), "it is unreachable");
                 if (ReplicaMoves.isHung(replica)) {
                     context.intent().addUnread(replica.key(), failed);
