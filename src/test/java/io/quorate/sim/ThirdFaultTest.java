@@ -296,4 +296,53 @@ class ThirdFaultTest {
             assertThat(sim.servers()).noneMatch(server -> server.isWritable());
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatReturnsBetweenTwoAttemptsFollowsASuccessorThatWasUnreachable(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 1);
+            script.start();
+            sim.faults().kill("db4");
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.START_REPLICATION)
+                                    .and(statement -> sim.server("db2").isWritable()),
+                            () -> {
+                                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                                sim.faults().restart("db4", /* isWritable= */ false, 0);
+                                script.crashLeader();
+                            });
+
+            sim.faults().kill("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().endOutage("db2");
+
+            script.awaitCluster("db2", "db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theCommitsOfATargetThatIsCutOffDuringAResumedTakeoverAreAcknowledged(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3", "db4");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().beforeStatement(on("db4", Kind.RESET_REPLICATION), script::crashLeader);
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.START_REPLICATION),
+                            () -> sim.faults().beginOutage("db4", Outage.CUT_FROM_NODES));
+
+            var unused = sim.takeOver("db1", Optional.of("db4"));
+
+            sim.await("db4 to be writable", sim.server("db4")::isWritable);
+            script.commit("db4");
+        });
+    }
 }

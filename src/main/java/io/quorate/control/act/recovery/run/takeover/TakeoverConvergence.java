@@ -15,8 +15,10 @@ import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryProxies;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
@@ -97,15 +99,27 @@ final class TakeoverConvergence {
     /** @param planned independent plans, which run in parallel */
     void attachOthers(List<Plan> planned) {
         context.tasks().inParallel(planned, context::run).forEach(this::settleMoved);
-        RecoveryConvergence.Result oldPrimary = converge(primary::equals);
-        oldPrimary.waiting().forEach(runner.progress()::addLostReplica);
-        Map<InstanceKey, String> waiting =
-                converge(key -> !key.equals(target) && !key.equals(primary)).waiting();
+        Predicate<InstanceKey> isReplica = key -> !key.equals(target) && !key.equals(primary);
+        // A replica that gets the target's waiting commits through the old primary never acknowledges them.
+        Map<InstanceKey, String> waiting = new TreeMap<>(
+                converge(isReplica.and(this::isSemiSyncReplicaWithGtids)).waiting());
+        converge(primary::equals).waiting().forEach(runner.progress()::addLostReplica);
+        waiting.putAll(
+                converge(isReplica.and(key -> !isSemiSyncReplicaWithGtids(key))).waiting());
         if (runner.interruption().isEmpty()) {
             context.tasks().await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(waiting));
             // An old primary that is recorded as lost rejoins with the checks for a former primary.
             context.intent().settle(List.of(primary));
         }
+    }
+
+    private boolean isSemiSyncReplicaWithGtids(InstanceKey key) {
+        return probed().member(key)
+                .flatMap(Member::instance)
+                .filter(server -> server.semiSync().mayAcknowledge())
+                .flatMap(Instance::channel)
+                .filter(ReplicationChannel::usesGtid)
+                .isPresent();
     }
 
     private void settleMoved(PlanReport report) {
