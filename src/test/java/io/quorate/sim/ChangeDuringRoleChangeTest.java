@@ -7,9 +7,12 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.model.LostCommits;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
@@ -238,6 +241,75 @@ class ChangeDuringRoleChangeTest {
 
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatIsStartedBeforeItsResetKeepsRunningAfterARollback(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.network().setStatementDelay(Duration.ofSeconds(1));
+            script.start();
+            sim.faults().stopReplica("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                sim.faults().startReplica("db2");
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+            });
+            sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.DELAY);
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatIsStartedBeforeItsResetIsStillPromoted(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().stopReplica("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.STOP_REPLICATION), () -> sim.faults().startReplica("db2"));
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isTrue();
+            script.awaitCluster("db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCommitThatAStartedReplicaFetchesFromTheReturnedPrimaryIsReported(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().restart("db1", /* isWritable= */ false, 0);
+                sim.faults().startReplica("db3");
+            });
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
+
+            Write write = script.killPrimaryAheadOf("db2");
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(recovery.successor()).contains(sim.key("db2"));
+            assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
+            assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
         });
     }
 }

@@ -124,9 +124,7 @@ final class PromotionChecks implements SimRaft.Listener {
         for (SimServer serverWithCommit : cluster.untamperedServers()) {
             Optional<Write> missingWrite =
                     missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
-            if (missingWrite.isEmpty()
-                    || faults.wasImpaired(serverWithCommit, since)
-                    || hasFetchedFromReturnedPrimary(serverWithCommit, failedPrimary, recovery)) {
+            if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "
@@ -162,6 +160,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 && DesignatedSuccessor.of(recovery).isPresent();
         return serverWithCommit.isApplierBroken()
                 || isOperatorsChoice
+                || hasFetchedFromReturnedPrimary(serverWithCommit, failedPrimary, recovery)
                 || channel.filter(stopped -> stopped.wouldPurgeRelayLogs()
                                 && !stopped.isOnlySqlThreadStopped()
                                 && !stopped.isSqlThreadUpToDate())

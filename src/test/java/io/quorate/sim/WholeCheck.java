@@ -9,7 +9,6 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
@@ -152,20 +151,7 @@ final class WholeCheck {
         boolean isRepairOff = server.isRejectedBySource()
                 && faults.hasSourceLostData(server)
                 && !checked.setting(RepairKeys.REPAIR_REPLICATION);
-        return isUnsound
-                || isLeftOutByPolicy
-                || isRepairOff
-                || faults.wasStopped(server)
-                || wasStartedAsCandidate(server);
-    }
-
-    /** Quorate stops and starts a candidate itself, so an operator's start after its last reading leaves no trace. */
-    private boolean wasStartedAsCandidate(SimServer server) {
-        return checked.recoveries().stream()
-                .filter(recovery -> recovery.intent()
-                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                        .equals(Optional.of(server.key())))
-                .anyMatch(recovery -> faults.wasStartedDuring(server, recovery));
+        return isUnsound || isLeftOutByPolicy || isRepairOff || faults.wasStopped(server);
     }
 
     /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */

@@ -118,9 +118,11 @@ public record ServerIntent(
         return role == Role.REPLICA && !threads.io();
     }
 
+    /** The promotion may have stopped a candidate's SQL thread again, so its I/O thread alone shows the start. */
     public boolean isStartedByHand(Instance server) {
         return isNeverStartedOn(server)
-                && server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH));
+                && (role == Role.CANDIDATE
+                        || server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH)));
     }
 
     /** As {@link #isStoppedReplica}. Quorate starts a stopped candidate too, but only below a donor. */

@@ -120,12 +120,13 @@ public final class Progress {
         return replica.hasCompleted(Step.ChangeSource.class) && replica.hasCompleted(Step.StartReplication.class);
     }
 
-    /** Whether the server itself has refused a change of source by GTID. */
+    /** Whether the server itself has refused a reset, or a change of source by GTID. */
     public static boolean hasRejectedSource(ServerStepsReport failedSteps) {
         return failedSteps
                 .failure()
-                .filter(step -> step.step() instanceof Step.ChangeSource change
-                        && change.position().isEmpty())
+                .filter(step -> step.step() instanceof Step.ResetReplication
+                        || (step.step() instanceof Step.ChangeSource change
+                                && change.position().isEmpty()))
                 .filter(step -> step.outcome().interruption().isEmpty()
                         && !step.outcome().isEffectUnknown())
                 .isPresent();

@@ -46,7 +46,7 @@ final class PromotionSteps {
     Plan promotion(Candidate successor, CatchUp catchUp, List<Move> moves) {
         List<Step> steps = failure.isOtherCoPrimary(successor.key())
                 ? promoteCoPrimary(successor, catchUp, moves)
-                : promoteReplica(successor, moves);
+                : promoteReplica(successor, catchUp, moves);
         return Plan.of(requiredStage("Promote " + successor.key(), successor.key(), steps));
     }
 
@@ -167,11 +167,15 @@ final class PromotionSteps {
         return Stage.of(purpose, new ServerSteps(successor, FailurePolicy.ABORT, steps));
     }
 
-    private List<Step> promoteReplica(Candidate successor, List<Move> moves) {
+    private List<Step> promoteReplica(Candidate successor, CatchUp catchUp, List<Move> moves) {
         InstanceKey key = successor.key();
         String channel = successor.channel().name();
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
+        // If an operator has started the candidate since it was read, the reset fails and so reveals that.
+        boolean isStopped = successor.wasStoppedByOperator()
+                && catchUp.donors().isEmpty()
+                && policy.promotion().appliesMySqlPromotion();
+        steps.add(new Step.StopReplication(key, channel, isStopped ? Step.Threads.SQL : Step.Threads.BOTH));
         if (successor.binlogCoordinatesSource().isPresent()) {
             steps.add(new Step.ReadLogEnd(key));
         }

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.InstanceKey;
 import java.util.List;
@@ -29,13 +30,42 @@ final class CandidateSteps {
         return evaluateReport(candidate, context.run(steps));
     }
 
-    boolean promote(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
-        return steps.isEmpty()
-                || run(
-                        candidate,
-                        Plan.of(Stage.of(
-                                "Promote " + candidate.key(),
-                                new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.ABORT, steps))));
+    /** Runs the steps of the promotion that stop the candidate's replication. */
+    boolean stop(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
+        return steps.isEmpty() || run(candidate, promotion(candidate, steps));
+    }
+
+    /** Runs the other steps of the promotion. */
+    boolean reset(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
+        boolean isFirstReset = state.resetCandidates.add(candidate.key());
+        if (steps.isEmpty()) {
+            return true;
+        }
+        PlanReport report = context.run(promotion(candidate, steps));
+        if (!adoptStartByHand(candidate, report)) {
+            return evaluateReport(candidate, report);
+        }
+        if (isFirstReset) {
+            state.resetCandidates.remove(candidate.key());
+        }
+        return false;
+    }
+
+    private static Plan promotion(ChosenCandidate candidate, List<Step> steps) {
+        return Plan.of(Stage.of(
+                "Promote " + candidate.key(),
+                new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.ABORT, steps)));
+    }
+
+    /** Whether the candidate has rejected a step because an operator has started it. It may then be chosen again. */
+    boolean adoptStartByHand(ChosenCandidate candidate, PlanReport report) throws FailoverAborted {
+        if (report.abortingFailure().filter(Progress::hasRejectedSource).isEmpty()
+                || !state.adoptStartByHand(candidate.key())) {
+            return false;
+        }
+        state.progress.addParticipants(report);
+        FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
+        return true;
     }
 
     /**

@@ -71,6 +71,9 @@ final class FailoverState {
     /** The candidates that were abandoned and may have been made writable. */
     final Set<InstanceKey> fencedCandidates = new TreeSet<>();
 
+    /** The stopped replicas that an operator has started since the freeze read them. */
+    final Set<InstanceKey> startedByHand = new TreeSet<>();
+
     /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
     boolean hasPrimaryReturnedLate;
 
@@ -166,6 +169,7 @@ final class FailoverState {
                 .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
                 .isPresent();
         if (isStarted) {
+            startedByHand.add(replica);
             context.intent().update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
             context.intent().proposeAdditions();
         }

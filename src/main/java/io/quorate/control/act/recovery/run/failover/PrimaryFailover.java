@@ -260,13 +260,7 @@ public final class PrimaryFailover implements Procedure {
             state.replaceMeasurement(measurementAfterStall.get());
             return false;
         }
-        if (report.abortingFailure().filter(Progress::hasRejectedSource).isPresent()
-                && state.adoptStartByHand(candidate.key())) {
-            state.progress.addParticipants(report);
-            awaitIntent();
-            return false;
-        }
-        if (!candidateSteps.evaluateReport(candidate, report)) {
+        if (candidateSteps.adoptStartByHand(candidate, report) || !candidateSteps.evaluateReport(candidate, report)) {
             return false;
         }
         new AppliedPositionReplanner(context, planner)
@@ -349,15 +343,14 @@ public final class PrimaryFailover implements Procedure {
         List<Step> steps = DeferredReset.apply(candidate.plan.promotion().steps(), candidate, state.failure.topology());
         int stopCount = (int)
                 steps.stream().takeWhile(Step.StopReplication.class::isInstance).count();
-        if (!candidateSteps.promote(candidate, steps.subList(0, stopCount))) {
+        if (!candidateSteps.stop(candidate, steps.subList(0, stopCount))) {
             return false;
         }
         if (returnCheck.isExpired()) {
             FailoverAborted.throwIfPrimaryIsBack(oldPrimary.evidenceOfReturn());
         }
         FailoverAborted.throwIfInterrupted(new LossReport(context, state.failure, candidate).commit());
-        state.resetCandidates.add(key);
-        return candidateSteps.promote(candidate, steps.subList(stopCount, steps.size()));
+        return candidateSteps.reset(candidate, steps.subList(stopCount, steps.size()));
     }
 
     // Make writable
@@ -372,8 +365,8 @@ public final class PrimaryFailover implements Procedure {
     private ProcedureResult repoint(ChosenCandidate candidate) {
         phaseTimer.enter(FailoverPhase.REPOINT);
         candidate.lossDescription.ifPresent(context::record);
-        CompletionStage<List<String>> unmeasuredServerCheck =
-                new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
+        UnmeasuredServers unmeasured = new UnmeasuredServers(context, state.failure, state.measurement, candidate);
+        CompletionStage<List<String>> unmeasuredServerCheck = unmeasured.startCheck();
 
         IndirectReplicas indirectReplicas = new IndirectReplicas(context, planner, state);
         indirectReplicas.addToIntent(candidate.key());
@@ -382,6 +375,7 @@ public final class PrimaryFailover implements Procedure {
         state.tagResetCandidates();
         LossReport losses = new LossReport(context, state.failure, candidate);
         losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
+        losses.add(Certainty.KNOWN, unmeasured.checkAgain(state.startedByHand));
         losses.add(
                 Certainty.POSSIBLE,
                 livePrimary.unstoppedAcknowledgers().stream()

@@ -34,11 +34,9 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -77,7 +75,6 @@ final class Repointing {
     private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
 
     private final List<InstanceKey> replicasToDetach = new ArrayList<>();
-    private final Set<InstanceKey> startedByHand = new HashSet<>();
 
     Repointing(RecoveryContext context, DeadPrimaryPlanner planner, FailoverState state, ChosenCandidate candidate) {
         this.context = context;
@@ -244,7 +241,7 @@ final class Repointing {
             progress.addError(failedSteps.describeState());
             boolean isOnlyNotStarted =
                     failedSteps.hasCompleted(Step.ChangeSource.class) && !Progress.isRepointedAndStarted(failedSteps);
-            boolean mayBeStartedByHand = startedByHand.contains(failedSteps.key())
+            boolean mayBeStartedByHand = state.startedByHand.contains(failedSteps.key())
                     || context.intent()
                             .current()
                             .server(failedSteps.key())
@@ -274,9 +271,7 @@ final class Repointing {
                 || context.intent().current().server(failedSteps.key()).isEmpty()) {
             return false;
         }
-        if (state.adoptStartByHand(failedSteps.key())) {
-            startedByHand.add(failedSteps.key());
-        }
+        state.adoptStartByHand(failedSteps.key());
         if (context.intent().awaitCommit().isPresent()) {
             // The next leader would not know that a stopped replica has to be started again.
             return false;
@@ -314,7 +309,7 @@ final class Repointing {
         stepsPerServer(plan.repointing())
                 .filter(replica -> !progress.lostReplicas().containsKey(replica.key()))
                 .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
-                .filter(replica -> !startedByHand.contains(replica.key()))
+                .filter(replica -> !state.startedByHand.contains(replica.key()))
                 .forEach(replica -> context.record(replica.key()
                         + " was stopped before the recovery and stays stopped; run start-replica to replicate from "
                         + successor));

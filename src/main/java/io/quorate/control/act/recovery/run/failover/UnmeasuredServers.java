@@ -55,6 +55,13 @@ final class UnmeasuredServers {
                 : context.tasks().fork(() -> check(keys));
     }
 
+    /** As {@link #startCheck}, for replicas whose measured positions are out of date. Blocks. */
+    List<String> checkAgain(Collection<InstanceKey> replicas) {
+        List<InstanceKey> keys =
+                replicas.stream().filter(key -> !key.equals(successor.key())).toList();
+        return keys.isEmpty() ? List.of() : check(keys);
+    }
+
     private List<InstanceKey> serversToProbe() {
         // A candidate whose replication was reset has left the topology, together with its replicas.
         ReplicatedState state = context.services().log().state();
