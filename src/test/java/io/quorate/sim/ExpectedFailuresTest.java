@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.StatementOutcome;
@@ -101,6 +102,51 @@ class ExpectedFailuresTest {
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
                     .isFalse();
+        });
+    }
+
+    @Test
+    void anOldConnectionErrorOfAMariaDbReplicaStillConfirmsAFailure() {
+        rejectReplicaAndThenNodes(Flavor.MYSQL);
+
+        assertThatThrownBy(() -> rejectReplicaAndThenNodes(Flavor.MARIADB))
+                .rootCause()
+                .hasMessageStartingWith("HEALTHY_PRIMARY_KEPT");
+    }
+
+    private static void rejectReplicaAndThenNodes(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.server("db2").setConnectRetry(Duration.ofMinutes(1));
+            sim.server("db1").setRejecting(/* replicas= */ true, /* nodes= */ false);
+            sim.server("db2").stopReplication(ReplicationThreads.IO);
+            sim.server("db2").startReplication(ReplicationThreads.IO);
+            sim.sleep(Duration.ofMillis(500));
+            sim.server("db1").setRejecting(/* replicas= */ false, /* nodes= */ true);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+        });
+    }
+
+    @Test
+    void aFailoverStillLeavesACommitInTheRelayLogsOfAStoppedMariaDbReplica() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.server("db3").stopReplication(ReplicationThreads.SQL);
+            sim.faults().delayReceiver("db2", Duration.ofSeconds(1));
+            Write write = script.commit("db1");
+            sim.await(
+                    "the commit in the relay logs of db3",
+                    () -> sim.server("db3").hasReceived(write));
+            sim.faults().stopReplica("db3");
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            assertThat(sim.server("db2").hasRowOf(write)).isFalse();
         });
     }
 }

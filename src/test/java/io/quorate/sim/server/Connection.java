@@ -176,7 +176,7 @@ final class Connection {
             return new Reply<>(null, timeoutException(), elapsed);
         }
         Duration elapsed = Duration.ofNanos(roundTripNanos(server));
-        if (!server.isUp()) {
+        if (!server.isUp() || server.isRejectingNodes) {
             return new Reply<>(null, connectionRefusedException(), elapsed);
         }
         open(server);
@@ -341,7 +341,7 @@ final class Connection {
                 : deadline;
         gateways.tasks.waitFor(cancellation, Duration.ofNanos(latency));
         awaitOrFail(responseDeadlineNanos, () -> isResponding(target));
-        if (!target.isUp() || (hasSentChange && (session == null || hasEnded(session)))) {
+        if (!target.isUp() || target.isRejectingNodes || (hasSentChange && (session == null || hasEnded(session)))) {
             throw connectionRefusedException();
         }
         open(target);

@@ -228,7 +228,7 @@ final class Receiver {
             failAttempt(2005, "Unknown server host '" + channel.source().host() + "' (-2)");
         } else if (!canReach(source) || !source.hasPower() || source.isHung()) {
             return;
-        } else if (!source.isUp()) {
+        } else if (!source.isUp() || source.isRejectingReplicas) {
             failAttempt(2003, "Can't connect to server on '" + source.key() + "' (111)");
         } else if (channel.user.isEmpty()) {
             failAttempt(1045, "Access denied for user ''");

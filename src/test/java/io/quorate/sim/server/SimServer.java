@@ -68,6 +68,8 @@ public final class SimServer {
     private final Flavor flavor;
     private final SimLifecycle.Behavior restartBehavior = new SimLifecycle.Behavior();
     private Status status = Status.UP;
+    boolean isRejectingReplicas;
+    boolean isRejectingNodes;
     /** Counts how often the process has ended, so that work scheduled by an earlier process can be dropped. */
     private int incarnation;
     /** Actions that became due while the server hung. */
@@ -396,6 +398,12 @@ public final class SimServer {
     /** Ends the process. The host resets its connections and refuses new ones. */
     public void kill() {
         endProcess(Status.KILLED);
+    }
+
+    /** Lets a firewall reject the replicas' new connections, or all of Quorate's, while the process runs. */
+    public void setRejecting(boolean replicas, boolean nodes) {
+        isRejectingReplicas = replicas;
+        isRejectingNodes = nodes;
     }
 
     /** Ends the process and makes the host drop all packets, so that connections time out. */
