@@ -302,6 +302,10 @@ public final class Faults {
                         <= recovery.ended().map(Invariants::toSimulatedNanos).orElse(Long.MAX_VALUE);
     }
 
+    boolean wasStartedSince(SimServer replica, long since) {
+        return lastStartNanos.getOrDefault(replica, Long.MIN_VALUE) >= since;
+    }
+
     /** Makes the replica notice a lost connection after seconds, and give up after two attempts. */
     void shortenConnectionAttempts(String host) {
         SimServer replica = simulation.server(host);

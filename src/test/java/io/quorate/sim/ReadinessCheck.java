@@ -134,7 +134,7 @@ final class ReadinessCheck {
 
     private boolean hasFailedOrReturnedSinceForecast(SimServer server) {
         return simulation.faults().hadFailedStatement(server, forecastAtNanos)
-                || failovers().anyMatch(failover -> simulation.faults().wasStartedDuring(server, failover))
+                || simulation.faults().wasStartedSince(server, forecastAtNanos)
                 || simulation.faults().outages(server).stream()
                         .anyMatch(period -> period.startNanos >= forecastAtNanos
                                 || (period.endNanos >= forecastAtNanos && !period.isOngoing()));
