@@ -2,13 +2,16 @@ package io.quorate.control.act.recovery.run.adjustment;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
@@ -23,6 +26,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
+import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +103,31 @@ public final class SettingsAdjustment implements Procedure {
                 context.tasks().instant()));
     }
 
+    /** Records the replicas whose I/O thread the plan restarts, so that the leader starts one that is left stopped. */
+    private Optional<String> commitIntent(Plan plan, Topology probedTopology) {
+        List<InstanceKey> replicas = plan.steps().stream()
+                .filter(Step.StopReplication.class::isInstance)
+                .map(Step::key)
+                .distinct()
+                .toList();
+        if (replicas.isEmpty() || !context.services().log().supports(Formats.V7)) {
+            return Optional.empty();
+        }
+        for (InstanceKey key : replicas) {
+            Instance replica =
+                    probedTopology.member(key).flatMap(Member::instance).orElseThrow();
+            replica.channel()
+                    .ifPresent(channel -> context.intent().add(replica, ServerIntent.Threads.startedIn(channel)));
+        }
+        context.intent().proposeStop(replicas);
+        return context.intent().awaitCommit();
+    }
+
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
+        Optional<String> commitError = commitIntent(plan, probedTopology);
+        if (commitError.isPresent()) {
+            return new ProcedureResult(failed("interrupted: " + commitError.get()), commitError);
+        }
         PlanReport report = context.run(
                 plan,
                 context.guard(),
@@ -110,6 +138,11 @@ public final class SettingsAdjustment implements Procedure {
                         .withOtherWriters(
                                 formerPrimaries(probedTopology), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
         progress.addParticipants(report);
+        context.intent()
+                .settle(report.servers().stream()
+                        .filter(steps -> steps.hasCompleted(Step.StartReplication.class))
+                        .map(ServerStepsReport::key)
+                        .toList());
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {
             return new ProcedureResult(

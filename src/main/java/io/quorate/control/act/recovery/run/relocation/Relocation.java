@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Gives the replicas of a failed server a new source. Probes the replicas and the possible sources, then moves the
@@ -122,6 +123,7 @@ public final class Relocation implements Procedure {
         }
         RelocationState state =
                 probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
+        addLateReplicasToIntent(state, runningReplicas);
         recordBlockedReplicas(probedState);
         Optional<String> commitError = intentWriter.awaitCommit();
         if (commitError.isPresent()) {
@@ -140,6 +142,21 @@ public final class Relocation implements Procedure {
         }
         retryLater(state);
         return result(state);
+    }
+
+    /** A replica may have come back, or have been started, since the diagnosis or the interrupted attempt. */
+    private void addLateReplicasToIntent(RelocationState state, List<InstanceKey> recorded) {
+        List<InstanceKey> late = state.runningReplicas().stream()
+                .filter(key -> !recorded.contains(key))
+                .toList();
+        if (!late.isEmpty()) {
+            late.forEach(key -> state.topology()
+                    .member(key)
+                    .flatMap(Member::instance)
+                    .ifPresent(replica -> intentWriter.add(replica, ServerIntent.Threads.BOTH)));
+            intentWriter.proposeStop(
+                    Stream.concat(recorded.stream(), late.stream()).toList());
+        }
     }
 
     /**
