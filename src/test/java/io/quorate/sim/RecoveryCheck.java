@@ -193,10 +193,10 @@ final class RecoveryCheck {
     private boolean wouldHaveEnoughAcknowledgers(List<SimServer> steadyReplicas) {
         boolean isSemiSyncEnforced = cluster.plan().mayAdjustSemiSync()
                 && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
-        // A failover does not enable unmanaged semi-sync on a replica.
         List<SimServer> acknowledgers = steadyReplicas.stream()
-                .filter(replica ->
-                        !isSemiSyncEnforced || replica.instance().semiSync().replicaEnabled())
+                .filter(replica -> !isSemiSyncEnforced
+                        || replica.instance().semiSync().replicaEnabled()
+                        || cluster.operator().promotionRule(replica) != PromotionRule.MUST_NOT)
                 .toList();
         return !(checked.blocksWrites() || isSemiSyncEnforced)
                 || steadyReplicas.stream()

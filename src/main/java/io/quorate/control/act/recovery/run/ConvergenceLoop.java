@@ -21,6 +21,7 @@ import io.quorate.model.Blockage;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
@@ -148,6 +149,11 @@ public record ConvergenceLoop(
         @Override
         public Optional<Acknowledgers> acknowledgersOf(InstanceKey primary) {
             return Optional.ofNullable(state().metadata().tags().get(primary)).flatMap(Acknowledgers::inTags);
+        }
+
+        @Override
+        public Optional<PromotionRule> registeredRule(InstanceKey key) {
+            return state().annotationsIn(key.toString()).apply(key).registeredRule();
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -36,6 +37,8 @@ public record ConvergenceInput(
         Optional<Instance> probe(InstanceKey key);
 
         boolean isFenced(InstanceKey key);
+
+        Optional<PromotionRule> registeredRule(InstanceKey key);
 
         Optional<Acknowledgers> acknowledgersOf(InstanceKey primary);
 

@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.plan.PurgedGtidCheck;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.EnforcedSemiSync;
 import io.quorate.control.act.recovery.plan.converge.NextAction.NeedsOperator;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
@@ -15,6 +16,7 @@ import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
@@ -237,7 +239,7 @@ final class SourceMove {
         if (steps.isEmpty()) {
             return new NeedsOperator("without GTIDs or Pseudo-GTID its position on " + wanted + " is not known");
         }
-        semiSyncStep().ifPresent(steps::add);
+        semiSyncStep().or(() -> enforcedSemiSyncStep(target)).ifPresent(steps::add);
         Optional<ServerSteps> withRunningApplier = RepointSteps.stoppingOnlyIoThread(
                 new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps), List.of(channel));
         if (withRunningApplier.isEmpty()
@@ -262,6 +264,20 @@ final class SourceMove {
                         && semiSync.isAvailable()
                         && semiSync.replicaEnabled() != acknowledges)
                 .map(record -> new Step.SetSemiSync(key, Step.SetSemiSync.Side.REPLICA, acknowledges));
+    }
+
+    private Optional<Step> enforcedSemiSyncStep(Instance target) {
+        return entry.isOfFailover() && entry.threads().io() && target.semiSync().sourceEnabled()
+                ? EnforcedSemiSync.replicaStep(
+                        input.policy(),
+                        target,
+                        target.semiSync().sourceClients(),
+                        input.server(),
+                        input.others()
+                                .registeredRule(key)
+                                .or(input.server()::promotionRule)
+                                .orElse(PromotionRule.NEUTRAL))
+                : Optional.empty();
     }
 
     /** The steps up to and including the change of source; empty if no positioning method applies. */

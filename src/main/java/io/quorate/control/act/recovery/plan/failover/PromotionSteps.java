@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.EnforcedSemiSync;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.control.act.recovery.plan.failover.RepointPlan.Move;
@@ -193,10 +194,11 @@ final class PromotionSteps {
     Plan repoint(Instance successor, List<Move> moves) {
         List<ServerSteps> immediateSteps = new ArrayList<>();
         List<ServerSteps> postponedSteps = new ArrayList<>();
+        long acknowledgerCount = semiSyncReplicaCount(startedReplicas(moves));
         for (Move move : moves) {
             boolean isPostponed =
                     policy.lostServers().isPostponed(move.replica().member());
-            (isPostponed ? postponedSteps : immediateSteps).add(repoint(move, successor));
+            (isPostponed ? postponedSteps : immediateSteps).add(repoint(move, successor, acknowledgerCount));
         }
         List<Stage> stages = new ArrayList<>();
         if (!immediateSteps.isEmpty()) {
@@ -212,7 +214,7 @@ final class PromotionSteps {
      * A replica that an operator had stopped is repointed but not started. Its I/O thread is not stopped again: if the operator
      * has started it since, the server refuses the change of source, and the convergence then keeps the replica running.
      */
-    private ServerSteps repoint(Move move, Instance source) {
+    private ServerSteps repoint(Move move, Instance source, long acknowledgerCount) {
         Candidate replica = move.replica();
         InstanceKey key = replica.key();
         String channel = replica.channel().name();
@@ -229,6 +231,13 @@ final class PromotionSteps {
         // After the change of source, because the steps for a blocked replica begin there.
         roles.flatMap(assigned -> assigned.replicaStep(replica.instance())).ifPresent(steps::add);
         if (!replica.wasStoppedByOperator()) {
+            EnforcedSemiSync.replicaStep(
+                            policy,
+                            source,
+                            acknowledgerCount,
+                            replica.instance(),
+                            replica.member().promotionRule())
+                    .ifPresent(steps::add);
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
             steps.add(
                     new Step.AwaitReplicating(key, channel, policy.lostServers().repointTimeout()));

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.plan.readiness;
 import io.quorate.base.text.Plurals;
 import io.quorate.base.text.ShellWord;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -76,7 +77,10 @@ final class SuccessorCheck {
                         topology.replicasOf(plan.successor()).stream())
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
-                .filter(replica -> replica.semiSync().replicaEnabled())
+                .filter(replica -> replica.semiSync().replicaEnabled()
+                        || plan.repointing()
+                                .steps()
+                                .contains(new Step.SetSemiSync(replica.key(), Step.SetSemiSync.Side.REPLICA, true)))
                 .flatMap(replica -> replica.channel().stream())
                 .filter(channel -> !channel.isStoppedByOperator())
                 .count();

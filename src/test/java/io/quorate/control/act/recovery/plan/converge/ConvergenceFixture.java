@@ -5,6 +5,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
@@ -67,5 +68,10 @@ public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) imp
         return topology.member(replica)
                 .flatMap(Member::instance)
                 .flatMap(server -> server.gtid().errant());
+    }
+
+    @Override
+    public Optional<PromotionRule> registeredRule(InstanceKey key) {
+        return topology.member(key).flatMap(member -> member.annotations().registeredRule());
     }
 }
