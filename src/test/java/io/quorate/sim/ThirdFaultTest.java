@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -343,6 +344,71 @@ class ThirdFaultTest {
 
             sim.await("db4 to be writable", sim.server("db4")::isWritable);
             script.commit("db4");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, MAKE_WRITABLE",
+        "MYSQL, RESET_REPLICATION",
+        "MARIADB, MAKE_WRITABLE",
+        "MARIADB, RESET_REPLICATION"
+    })
+    void aTargetThatHangsWhileTheOldPrimaryRestartsWritableIsNoSecondWriter(Flavor flavor, Kind lastStatement) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", lastStatement),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), () -> {
+                                script.crashLeader();
+                                sim.faults().beginOutage("db2", Outage.HANG);
+                                script.restart("db1", /* isWritable= */ true, 0);
+                            }));
+            if (lastStatement == Kind.RESET_REPLICATION) {
+                sim.faults().onStatement(on("db2", lastStatement), StatementOutcome.LOSE_REQUEST);
+            }
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofMinutes(1));
+            assertThat(sim.server("db2").isReadOnly()).isFalse();
+
+            sim.faults().endOutage("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.servers()).filteredOn(server -> server.isWritable()).hasSize(1);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatReturnsBetweenTwoAttemptsOfARelocationIsNotLeftStopped(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addReplica("db4", "db2");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of("*"));
+            sim.configure(DiscoveryKeys.INSTANCE_POLL_SECONDS, 1);
+            script.start();
+            sim.faults().kill("db4");
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.STOP_REPLICATION)
+                                    .and(statement -> !sim.recoveries().isEmpty()),
+                            () -> {
+                                sim.faults().restart("db4", /* isWritable= */ false, 0);
+                                sim.faults().crashLeader(Duration.ofSeconds(1));
+                            });
+            sim.faults().beforeStatement(on("db4", Kind.CHANGE_SOURCE), script::crashLeader);
+
+            sim.faults().kill("db2");
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            script.awaitCluster("db1", "db3", "db4");
         });
     }
 }

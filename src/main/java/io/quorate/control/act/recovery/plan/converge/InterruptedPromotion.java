@@ -7,6 +7,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -75,7 +76,11 @@ public record InterruptedPromotion(
                 .filter(other -> other.key().equals(oldPrimary()))
                 .findFirst();
         if (oldPrimary.filter(server -> !server.isReadOnly()).isPresent()) {
-            return false;
+            // A restart can make the old primary writable, and undoes no publication.
+            return isPublished
+                    && topology.member(oldPrimary())
+                            .filter(member -> Restarts.mayHaveStartedAfter(member.observation(), recovery.startedAt()))
+                            .isPresent();
         }
         return isPublished
                 || probe.filter(server -> !server.isReplica()).isPresent()
