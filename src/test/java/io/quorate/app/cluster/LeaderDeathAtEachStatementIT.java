@@ -2,8 +2,6 @@ package io.quorate.app.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.demo.sandbox.HeldRequest;
-import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -34,49 +32,14 @@ class LeaderDeathAtEachStatementIT {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void theNextLeaderMakesTheClusterWhole(ServerDistribution version, boolean isFailover, int firstStatement)
             throws IOException {
-        try (RelayedCluster cluster = new RelayedCluster(version, NodeOptions.fromClasspath())) {
-            cluster.nodes.start();
-            cluster.awaitWhole(cluster.awaitWrites());
+        try (StatementRounds rounds = new StatementRounds(version, NodeOptions.fromClasspath())) {
+            rounds.start();
             int statement = firstStatement;
-            while (killLeaderAt(statement, cluster, isFailover)) {
+            while (rounds.run(isFailover, StatementRounds.Fault.LEADER_DEATH, statement)
+                    .isPresent()) {
                 statement += PARTS;
             }
             assertThat(statement).isGreaterThan(8);
         }
-    }
-
-    /** Returns false if the change of roles has fewer statements. */
-    private static boolean killLeaderAt(int statement, RelayedCluster cluster, boolean isFailover) {
-        SandboxServer primary = cluster.writableServer().orElseThrow();
-        ClusterNode leader = cluster.nodes.leader();
-        long earlierRecovery = cluster.lastRecovery();
-        HeldRequest held = HeldRequest.ofChange(statement, () -> true);
-        cluster.hold(held);
-        if (isFailover) {
-            cluster.killPrimary(primary);
-        } else {
-            cluster.request("graceful-master-takeover-auto", primary);
-        }
-        cluster.await(
-                "the statement or the end of the recovery",
-                () -> held.text().isDone() || cluster.lastRecovery() > earlierRecovery);
-        boolean isInterrupted = held.text().isDone();
-        if (isInterrupted) {
-            leader.kill();
-        }
-        held.deliver();
-        long killedAt = System.nanoTime();
-        SandboxServer successor = cluster.awaitWrites();
-        System.out.println("Statement " + statement + ": commits after "
-                + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedAt) + " ms");
-
-        if (isInterrupted) {
-            leader.start();
-        }
-        if (isFailover) {
-            primary.start();
-        }
-        cluster.awaitWhole(successor);
-        return isInterrupted;
     }
 }
