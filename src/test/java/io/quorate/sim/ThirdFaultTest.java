@@ -2,11 +2,14 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -409,6 +412,43 @@ class ThirdFaultTest {
 
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             script.awaitCluster("db1", "db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryThatOnlyLooksLikeACoPrimaryIsKeptReadOnlyAfterItsRestart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            script.start();
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(2), values -> true);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().beginOutage("db2", Outage.POWER_OFF));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.await(
+                    "the ring",
+                    () -> sim.server("db1").isReplicating() && sim.server("db2").isReplicating());
+
+            sim.faults().kill("db1");
+            sim.await(
+                    "a candidate",
+                    () -> sim.recoveries().stream()
+                            .filter(recovery -> recovery.kind() == RecoveryKind.CO_PRIMARY)
+                            .anyMatch(recovery -> recovery.intent()
+                                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                    .isPresent()));
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+            assertThat(sim.server("db2").source()).isEmpty();
         });
     }
 }
