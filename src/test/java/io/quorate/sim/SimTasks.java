@@ -108,7 +108,7 @@ public final class SimTasks implements Tasks {
     /** Drops the timers of this process, and unwinds its tasks with an {@link Error}. */
     public void crash() {
         isCrashed = true;
-        pausedUntil = 0;
+        pausedUntil = Math.min(pausedUntil, loop.now());
         loop.unwind(this);
     }
 
