@@ -62,14 +62,14 @@ final class RelayedCluster implements AutoCloseable {
     }
 
     /** Runs an orchestrator command on the leader, which may die before it answers. */
-    void request(String command, SandboxServer... arguments) {
+    CompletableFuture<Void> request(String command, SandboxServer... arguments) {
         String path = "/api/" + command
                 + Stream.of(arguments)
                         .map(server ->
                                 "/" + server.key().host() + "/" + server.key().port())
                         .collect(Collectors.joining());
         ClusterNode leader = nodes.leader();
-        var unused = CompletableFuture.runAsync(() -> leader.get(path));
+        return CompletableFuture.runAsync(() -> leader.get(path));
     }
 
     /** The number of the last recovery; -1 while one runs, or there is no leader. */

@@ -228,7 +228,7 @@ class RollingUpgradeIT {
             cluster.awaitWhole(primary);
             SandboxServer candidate = cluster.servers.get(1);
             candidate.link().orElseThrow().cutBefore("SET GLOBAL read_only = 0");
-            cluster.request("force-master-takeover", primary, candidate);
+            var unused = cluster.request("force-master-takeover", primary, candidate);
             cluster.await("the failover has ended", () -> cluster.lastRecovery() > 0);
             cluster.await(
                     "both servers have a pending undo",

@@ -49,10 +49,11 @@ public final class StatementRounds implements AutoCloseable {
         CompletableFuture<Long> heldAt = held.text().thenApply(text -> System.nanoTime());
         cluster.hold(held);
 
+        CompletableFuture<Void> request = CompletableFuture.completedFuture(null);
         if (isFailover) {
             cluster.killPrimary(primary);
         } else {
-            cluster.request("graceful-master-takeover-auto", primary);
+            request = cluster.request("graceful-master-takeover-auto", primary);
         }
         cluster.await(
                 "the statement or the end of the recovery",
@@ -68,6 +69,10 @@ public final class StatementRounds implements AutoCloseable {
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(held::deliver);
         }
 
+        if (!killsLeader) {
+            // The old primary stays writable while the takeover's first statements wait.
+            cluster.await("the answer to the request", request::isDone);
+        }
         SandboxServer successor = cluster.awaitWrites();
         long resumedAt = System.nanoTime();
         held.deliver();
