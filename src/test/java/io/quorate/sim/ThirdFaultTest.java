@@ -9,7 +9,6 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -416,13 +415,14 @@ class ThirdFaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Flavor.class)
-    void anOldPrimaryThatOnlyLooksLikeACoPrimaryIsKeptReadOnlyAfterItsRestart(Flavor flavor) {
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void anOldPrimaryThatOnlyLooksLikeACoPrimaryIsNotRecoveredAsOne(Flavor flavor, boolean returnsWritable) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2", "db3");
             RecommendedConfiguration.applyTo(sim);
             sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             script.start();
             sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(2), values -> true);
             sim.faults()
@@ -437,18 +437,18 @@ class ThirdFaultTest {
                     () -> sim.server("db1").isReplicating() && sim.server("db2").isReplicating());
 
             sim.faults().kill("db1");
-            sim.await(
-                    "a candidate",
-                    () -> sim.recoveries().stream()
-                            .filter(recovery -> recovery.kind() == RecoveryKind.CO_PRIMARY)
-                            .anyMatch(recovery -> recovery.intent()
-                                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                                    .isPresent()));
-            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            if (returnsWritable) {
+                sim.faults()
+                        .runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+            }
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
-            assertThat(sim.server("db1").isReadOnly()).isTrue();
+            assertThat(sim.recoveries())
+                    .noneMatch(recovery -> recovery.kind() == RecoveryKind.CO_PRIMARY
+                            && recovery.successor().isPresent());
             assertThat(sim.server("db2").source()).isEmpty();
+            assertLosslessCommit(sim, "db2");
+            assertThat(sim.servers()).filteredOn(server -> server.isWritable()).hasSize(1);
         });
     }
 }

@@ -7,14 +7,12 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -147,17 +145,6 @@ public sealed interface RecoveryChange extends Change {
             return cluster.isEmpty() ? Formats.V1 : Formats.V7;
         }
 
-        /** The failed server only looks like a co-primary. It keeps its status, which keeps it read-only after a restart. */
-        private boolean isTargetOfUnfinishedTakeover(
-                InstanceKey candidate, RecoveryRecord recovery, ReplicatedState state) {
-            Map<String, String> tags = state.metadata().tags().get(candidate);
-            return cluster.isPresent()
-                    && recovery.kind() == RecoveryKind.CO_PRIMARY
-                    && tags != null
-                    && tags.containsKey(ReservedTags.REPLACED_SOURCE_TAG)
-                    && FormerPrimaries.statusOf(state, recovery.failure().key()).isPresent();
-        }
-
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
@@ -171,7 +158,6 @@ public sealed interface RecoveryChange extends Change {
                             cluster.map(state.clusterIntents()::with).orElseGet(state::clusterIntents))
                     .with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
                             .withStatuses(statuses -> intent.successor()
-                                    .filter(candidate -> !isTargetOfUnfinishedTakeover(candidate, recovery, state))
                                     .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
                                     .orElse(statuses))));
         }

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
@@ -154,6 +155,11 @@ public record ConvergenceLoop(
         @Override
         public Optional<PromotionRule> registeredRule(InstanceKey key) {
             return state().annotationsIn(key.toString()).apply(key).registeredRule();
+        }
+
+        @Override
+        public boolean isFormerPrimary(InstanceKey key) {
+            return FormerPrimaries.statusOf(state(), key).isPresent();
         }
 
         @Override

@@ -38,6 +38,9 @@ public record ConvergenceInput(
 
         boolean isFenced(InstanceKey key);
 
+        /** Whether the server is recorded as demoted, without a fence. */
+        boolean isFormerPrimary(InstanceKey key);
+
         Optional<PromotionRule> registeredRule(InstanceKey key);
 
         Optional<Acknowledgers> acknowledgersOf(InstanceKey primary);

@@ -54,7 +54,11 @@ record SourceRemoval(ConvergenceInput input) {
             if (oldPrimary.filter(server -> !server.isReplica()).isPresent() && target.isReadOnly()) {
                 return new Adopt(source + " is the primary again");
             }
-            if (oldPrimary.isPresent() || target.isReadOnly()) {
+            // A target that has restarted read-only can be opened only once it has no source.
+            boolean isOnlyPrimary = !target.isReadOnly()
+                    || (input.others().isFormerPrimary(source)
+                            && input.channel().isSqlThreadUpToDate());
+            if (oldPrimary.isPresent() || !isOnlyPrimary) {
                 return new Wait(source + " is not known to be read-only");
             }
         }

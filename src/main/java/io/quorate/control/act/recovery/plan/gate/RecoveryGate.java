@@ -8,6 +8,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
@@ -304,9 +305,23 @@ public final class RecoveryGate {
                         failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
                         "",
                         "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
+                .or(this::checkRealCoPrimary)
                 .or(this::checkNoUnfinishedTakeover)
                 .or(this::checkIntendedPrimary)
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
+    }
+
+    /** Until a takeover's target has lost its source, the old primary looks like a co-primary. The target needs no promotion. */
+    private Optional<Check> checkRealCoPrimary() {
+        return topology.replicasOf(failure.key()).stream()
+                .filter(target -> kindRule.kind() == RecoveryKind.CO_PRIMARY
+                        && target.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                .findFirst()
+                .map(target -> Check.fail(
+                        Gate.REPLACED,
+                        failure.key() + " was demoted; the primary is " + target.key(),
+                        "",
+                        "wait until Quorate has reset the replication of " + target.key()));
     }
 
     /** The target of an unfinished takeover has no fence, and can take writes while it is still a replica. */

@@ -74,4 +74,9 @@ public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) imp
     public Optional<PromotionRule> registeredRule(InstanceKey key) {
         return topology.member(key).flatMap(member -> member.annotations().registeredRule());
     }
+
+    @Override
+    public boolean isFormerPrimary(InstanceKey key) {
+        return false;
+    }
 }
