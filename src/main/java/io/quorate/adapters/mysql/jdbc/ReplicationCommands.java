@@ -1,6 +1,7 @@
 package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.ChannelOption;
+import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
@@ -37,6 +38,9 @@ public final class ReplicationCommands {
 
     /** MariaDB's error for an unknown channel. */
     private static final int NO_SUCH_CONNECTION = 1617;
+
+    /** MariaDB allows only one channel for each source. */
+    private static final int CONNECTION_CONFLICTS = 1934;
 
     private final ProbeScript probeScript;
     private final UnstoredAccounts unstoredAccounts;
@@ -137,10 +141,28 @@ public final class ReplicationCommands {
      */
     void changeSource(Session session, String channel, SourceChange change) throws SQLException {
         SourceChange changeWithHeartbeat = change.withHeartbeat(heartbeatPeriod(session, channel));
-        run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
+        try {
+            run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
+        } catch (SQLException e) {
+            if (e.getErrorCode() != CONNECTION_CONFLICTS || !removeLeftoverTrial(session, channel)) {
+                throw e;
+            }
+            run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
+        }
         if (change.source().isValid() && needsPublicKey(session, channel)) {
             run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
         }
+    }
+
+    /** A lost statement or a crash can leave the channel of a {@link TrialChannel}. Returns whether there was one. */
+    private boolean removeLeftoverTrial(Session session, String changedChannel) throws SQLException {
+        String trial = ChannelSettings.TRIAL_CHANNEL;
+        if (changedChannel.equals(trial) || status(session, trial).isEmpty()) {
+            return false;
+        }
+        stop(session, trial, ReplicationThreads.IO);
+        run(session, dialect -> dialect.resetReplicaAll(trial));
+        return true;
     }
 
     /**
