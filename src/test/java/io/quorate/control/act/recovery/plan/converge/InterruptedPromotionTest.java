@@ -11,7 +11,6 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topologies;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,7 +55,8 @@ class InterruptedPromotionTest {
                 "node1",
                 1,
                 1,
-                Topologies.NOW, Topologies.NOW,
+                Topologies.NOW,
+                Topologies.NOW,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
