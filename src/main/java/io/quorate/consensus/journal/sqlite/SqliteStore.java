@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +65,8 @@ public final class SqliteStore implements JournalStore {
             snapshot_id INTEGER NOT NULL, no INTEGER NOT NULL, bytes BLOB NOT NULL,
             PRIMARY KEY (snapshot_id, no))""");
 
+    private static final long MAX_CLOSE_WAIT_SECONDS = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
 
     /** The resources that exist only while the store is open. */
@@ -70,6 +75,9 @@ public final class SqliteStore implements JournalStore {
     private final StoreSettings settings;
     private final StoreSettings.Sqlite sqlite;
     private final String name;
+
+    /** Reads hold the read lock, so that {@link #close} can wait for them. */
+    private final ReadWriteLock runningReads = new ReentrantReadWriteLock();
 
     /** Written by the writer thread and read by the reader threads. */
     private volatile Optional<OpenResources> openResources = Optional.empty();
@@ -267,6 +275,7 @@ public final class SqliteStore implements JournalStore {
 
     @Override
     public <T> T read(Work<T> work) {
+        runningReads.readLock().lock();
         try (Connection connection = requireOpen().readers().getConnection();
                 Session session = new Session(connection)) {
             T result = work.run(session);
@@ -274,6 +283,8 @@ public final class SqliteStore implements JournalStore {
             return result;
         } catch (SQLException e) {
             throw toJournalException("reading", e);
+        } finally {
+            runningReads.readLock().unlock();
         }
     }
 
@@ -374,6 +385,7 @@ public final class SqliteStore implements JournalStore {
     public void close() {
         openResources.ifPresent(resources -> {
             openResources = Optional.empty();
+            awaitRunningReads();
             resources.readers().close();
             try {
                 resources.writer().close();
@@ -385,5 +397,18 @@ public final class SqliteStore implements JournalStore {
                 resources.ownership().close();
             }
         });
+    }
+
+    /** The pool cannot abort an SQLite connection. A read that outlived the writer would create the write-ahead log again. */
+    private void awaitRunningReads() {
+        try {
+            if (runningReads.writeLock().tryLock(MAX_CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                runningReads.writeLock().unlock();
+            } else {
+                LOG.warn("Journal is being closed during a read [{}]", name);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
