@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.plan;
 
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.operations.plan.server.SemiSyncBalance;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.PromotionRule;
@@ -23,16 +24,13 @@ public final class EnforcedSemiSync {
             RecoveryPolicy policy, Instance successor, long acknowledgerCount, Instance replica, PromotionRule rule) {
         boolean isNeeded = !policy.durability().isManaged()
                 && policy.promotion().appliesMySqlPromotion()
-                && hasPriority(successor)
+                && successor.semiSync().isAvailable()
+                && successor.semiSync().priority() > 0
                 && acknowledgerCount < Math.max(1, successor.semiSync().waitForReplicas());
         boolean isSuitable =
-                hasPriority(replica) && rule != PromotionRule.MUST_NOT && !ClusterScope.isMultiSource(replica);
+                SemiSyncBalance.shouldAcknowledge(replica.semiSync(), rule) && !ClusterScope.isMultiSource(replica);
         return isNeeded && isSuitable && !replica.semiSync().replicaEnabled()
                 ? Optional.of(new Step.SetSemiSync(replica.key(), Step.SetSemiSync.Side.REPLICA, true))
                 : Optional.empty();
-    }
-
-    private static boolean hasPriority(Instance server) {
-        return server.semiSync().isAvailable() && server.semiSync().priority() > 0;
     }
 }

@@ -78,7 +78,7 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         }
         PromotionRule rule =
                 planContext.member(replica.key()).map(Member::promotionRule).orElse(PromotionRule.NEUTRAL);
-        return Optional.of(rule != PromotionRule.MUST_NOT);
+        return Optional.of(SemiSyncBalance.shouldAcknowledge(replica.instance().semiSync(), rule));
     }
 
     /**

@@ -41,6 +41,11 @@ public record SemiSyncBalance(List<RankedReplica> eligible, List<RankedReplica> 
         asynchronous = List.copyOf(asynchronous);
     }
 
+    /** Whether a replica acknowledges if the number of semi-sync replicas is not limited. */
+    public static boolean shouldAcknowledge(SemiSync replica, PromotionRule rule) {
+        return replica.isAvailable() && replica.priority() > 0 && rule != PromotionRule.MUST_NOT;
+    }
+
     /** The candidates may be in any order. */
     public static SemiSyncBalance of(Collection<RankedReplica> candidates) {
         List<RankedReplica> sorted = candidates.stream().sorted(BEST_FIRST).toList();
