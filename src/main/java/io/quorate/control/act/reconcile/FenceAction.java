@@ -49,6 +49,7 @@ final class FenceAction {
     private final ServerStatus status;
     private final InstanceKey key;
     private final LeaderLease lease;
+    private final Predicate<InstanceKey> isUnreachable;
     private final StatusWriter statusWriter;
     private final Map<InstanceKey, Optional<Instance>> probeResults = new HashMap<>();
     private final FenceEvidence evidence;
@@ -67,6 +68,7 @@ final class FenceAction {
         this.status = repair.status();
         this.key = status.key();
         this.lease = lease;
+        this.isUnreachable = isUnreachable;
         this.statusWriter = new StatusWriter(services.log(), services.tasks());
         this.evidence = new FenceEvidence(
                 status,
@@ -110,6 +112,7 @@ final class FenceAction {
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
             commitStatusChange(change.event(), change.messageSuffix());
         } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
+            resolution.candidateFence().ifPresent(this::enforceCandidateFence);
             resolveUnfinishedFailover(resolution.candidateHasReplicas());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
             recordRejoin(rejoin.source());
@@ -167,6 +170,32 @@ final class FenceAction {
             gateway.disableEvents(events);
         } catch (ServerException e) {
             LOG.warn("Scheduled events {} can still write on {}; disable them: {}", events, key, e.getMessage());
+        }
+    }
+
+    /**
+     * A candidate that is writable only because its fence is still due has not been promoted. Taking it for the primary would
+     * leave both servers fenced. That happens only if the candidate cannot be set read-only.
+     */
+    private void enforceCandidateFence(ServerStatus fence) {
+        if (!evidence.isCandidatePromoted()) {
+            return;
+        }
+        Instance candidate = evidence.serverLookup().apply(fence.key()).orElseThrow();
+        boolean hasRestarted =
+                services.tasks().instant().minus(candidate.uptime()).isAfter(fence.since());
+        if (fence.state() == State.FENCE_PENDING || hasRestarted) {
+            try {
+                new FenceAction(
+                                services,
+                                new ServerRepair.EnforceFence(fence, candidate, /* wasChangedBySql= */ false),
+                                lease,
+                                isUnreachable)
+                        .applyWithRetry();
+            } catch (ServerException e) {
+                LOG.warn("Failed to set the candidate {} read-only: {}", fence.key(), e.getMessage());
+            }
+            probeResults.clear();
         }
     }
 

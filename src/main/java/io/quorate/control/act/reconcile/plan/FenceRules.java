@@ -143,9 +143,13 @@ public final class FenceRules {
         boolean isWaitingForCandidate = server.isReadOnly()
                 && facts.statuses().isFenced(status.primary())
                 && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
+        Optional<ServerStatus> candidateFence = facts.statuses()
+                .of(status.primary())
+                .filter(candidate ->
+                        candidate.isFenced() && !facts.failedPrimaryWaitPeriod().isZero());
         return mayBeReplaced && isWaitingForCandidate
                 ? Optional.empty()
-                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(status, mayBeReplaced));
+                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(status, mayBeReplaced, candidateFence));
     }
 
     /**

@@ -40,8 +40,14 @@ public sealed interface ServerRepair {
     /** @param messageSuffix appended to the server's name to form the timeline entry; empty for no entry */
     record ChangeStatus(ServerStatus status, ServerStatus.Event event, String messageSuffix) implements FenceRepair {}
 
-    /** Decides the status of a primary whose recovery ended without a successor. */
-    record ResolveUnfinishedFailover(ServerStatus status, boolean candidateHasReplicas) implements FenceRepair {}
+    /**
+     * Decides the status of a primary whose recovery ended without a successor.
+     *
+     * @param candidateFence the candidate's status, if Quorate enforces a fence on it
+     */
+    record ResolveUnfinishedFailover(
+            ServerStatus status, boolean candidateHasReplicas, Optional<ServerStatus> candidateFence)
+            implements FenceRepair {}
 
     /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
     record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}

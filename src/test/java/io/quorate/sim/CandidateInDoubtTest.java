@@ -1,0 +1,63 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static io.quorate.sim.RoleChangeScript.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.StatementOutcome;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A failover ends without knowing whether its candidate db2 has become writable. */
+class CandidateInDoubtTest {
+    private static void failOverWithoutAnAnswer(RoleChangeScript script) {
+        Simulation sim = script.sim();
+        sim.addCluster("db1", "db2");
+        script.start();
+        sim.faults()
+                .beforeStatement(
+                        on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().beginOutage("db2", Outage.ISOLATE));
+        sim.faults().beginOutage("db1", Outage.ISOLATE);
+        assertThat(sim.awaitRecovery().successor()).isEmpty();
+        assertThat(sim.server("db2").isReadOnly()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatIsWritableUntilItsFenceArrivesDoesNotReplaceThePrimary(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            failOverWithoutAnAnswer(script);
+
+            sim.faults().onStatement(on("db2", Kind.SET_READ_ONLY), StatementOutcome.LOSE_REQUEST);
+            sim.faults().endOutage("db2");
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db1").isWritable()).isTrue();
+            script.awaitCluster("db1", "db2");
+        });
+    }
+
+    @Test
+    void thePrimaryIsFencedIfTheCandidateCannotBe() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            failOverWithoutAnAnswer(script);
+
+            for (int i = 0; i < 1000; i++) {
+                sim.faults().onStatement(on("db2", Kind.SET_READ_ONLY), StatementOutcome.FAIL);
+            }
+            sim.faults().endOutage("db2");
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db2").isWritable()).isTrue();
+            assertThat(sim.server("db1").isWritable()).isFalse();
+        });
+    }
+}
