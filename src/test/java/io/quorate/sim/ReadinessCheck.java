@@ -195,6 +195,9 @@ final class ReadinessCheck {
     private boolean dependsOnLag() {
         return cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
                 || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS)
+                // A delayed replica that receives nothing more applies the commits that could not be copied from it.
+                || (forecast.obstacle().isPresent()
+                        && cluster.checked().servers().stream().anyMatch(SimServer::isDelayed))
                 // While its guarantee is suspended, a lossless cluster refuses a known loss too.
                 || (cluster.checked().isLossless() && !forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)));
     }
