@@ -95,7 +95,8 @@ final class ClaimChecks implements SimRaft.Listener {
                                         .server()
                                         .source()
                                         .equals(Optional.of(recovery.failure().key()))
-                                && recovery.intent().isPresent());
+                                && recovery.intent().isPresent()
+                                && !isTakeoverOfImpairedPrimary(recovery));
             case OPERATION -> !isRecovering && isLocked;
             case JOB ->
                 !isRecovering
@@ -132,5 +133,15 @@ final class ClaimChecks implements SimRaft.Listener {
             }
         }
         return start;
+    }
+
+    /** Its rollback may be waiting for the primary, whose failure only a reconnect can confirm. */
+    private boolean isTakeoverOfImpairedPrimary(RecoveryRecord recovery) {
+        return recovery.isPlanned()
+                && simulation
+                        .faults()
+                        .wasImpaired(
+                                simulation.network().server(recovery.failure().key()),
+                                Invariants.toSimulatedNanos(recovery.startedAt()));
     }
 }

@@ -131,7 +131,9 @@ public final class ForcedReconnects {
 
     private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source) {
         ReplicatedState state = services.log().state();
-        ReplicaReconnect.Permission ofSource = ReplicaReconnect.Permission.of(state.recoveries(), source);
+        ReplicaReconnect.Permission ofSource = services.activity().isAwaitedByRollback(source)
+                ? ReplicaReconnect.Permission.GRANTED
+                : ReplicaReconnect.Permission.of(state.recoveries(), source);
         // A recovery that has put the replica below another server for the time being may move it back at any moment.
         boolean mayBeMovedBack = state.clusterIntents()
                 .changing(replica)

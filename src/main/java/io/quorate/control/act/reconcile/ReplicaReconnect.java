@@ -52,7 +52,7 @@ final class ReplicaReconnect {
         GRANTED,
         /**
          * Not now: a running recovery of the source may rely on the I/O threads being stopped. A takeover does not while
-         * it runs its hooks, and must not keep a hung primary from being confirmed as failed.
+         * it runs its hooks or waits for its primary to answer, and must not keep a hung primary from being confirmed as failed.
          */
         DEFERRED,
         /** Never: the source has been replaced, and a reconnected replica would send it semi-sync acknowledgements. */

@@ -55,7 +55,14 @@ public record PausedWrites(RecoveryContext context) {
             return left(
                     " is fenced and is not made writable again; bring its successor back, or run release-fence and set-writeable on it");
         }
-        Deadline deadline = context.tasks().deadline(retryTime);
+        try {
+            return restoreUntil(context.tasks().deadline(retryTime), plan, required, guard);
+        } finally {
+            context.services().activity().setAwaitedByRollback(primary(), /* isAwaited= */ false);
+        }
+    }
+
+    private Result restoreUntil(Deadline deadline, Plan plan, WriteRequirements required, StepGuard guard) {
         while (true) {
             WriteGate gate = WriteGate.requiring(() -> required);
             PlanReport report = context.run(plan, guard, gate);
@@ -67,6 +74,11 @@ public record PausedWrites(RecoveryContext context) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
                 return left(" has restarted, and is not made writable; check it, and run set-writeable");
             }
+            context.services()
+                    .activity()
+                    .setAwaitedByRollback(
+                            primary(),
+                            context.request().isTakeover() && gate.obstacle().equals(Optional.of(primary())));
             if (report.guardRejection().isPresent()
                     || deadline.isExpired()
                     || !context.sleepUnlessPreempted(RETRY_INTERVAL)) {

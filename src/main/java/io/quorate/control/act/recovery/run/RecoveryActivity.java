@@ -17,6 +17,7 @@ public final class RecoveryActivity {
 
     private final Set<InstanceKey> movingReplicas = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> reconnectingReplicas = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> awaitedPrimaries = ConcurrentHashMap.newKeySet();
     private final Map<String, PromotionPoint> promotionPoints = new ConcurrentHashMap<>();
     private final FenceAttempts fences = new FenceAttempts();
     private final BiConsumer<String, Duration> phaseDurationListener;
@@ -73,6 +74,19 @@ public final class RecoveryActivity {
     /** Whether a forced reconnect may be about to start the replica's I/O thread. */
     public boolean isReconnecting(InstanceKey replica) {
         return reconnectingReplicas.contains(replica);
+    }
+
+    void setAwaitedByRollback(InstanceKey primary, boolean isAwaited) {
+        if (isAwaited) {
+            awaitedPrimaries.add(primary);
+        } else {
+            awaitedPrimaries.remove(primary);
+        }
+    }
+
+    /** Whether a takeover's rollback is only waiting for this primary to answer. It changes no replica meanwhile. */
+    public boolean isAwaitedByRollback(InstanceKey primary) {
+        return awaitedPrimaries.contains(primary);
     }
 
     /**
