@@ -1,10 +1,12 @@
 package io.quorate.sim;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -233,8 +235,9 @@ final class StatementChecks implements SimRaft.Listener {
             boolean isRestartedReplica =
                     recovery.filter(running -> running.kind().replacesPrimary()).isEmpty()
                             && otherServer.isReplicating()
-                            && FormerPrimaries.statusOf(simulation.state(), otherServer.key())
-                                    .isEmpty()
+                            && (FormerPrimaries.statusOf(simulation.state(), otherServer.key())
+                                            .isEmpty()
+                                    || isOrderBeforeNextProbe(statement, otherServer))
                             && faults.outages(otherServer).stream().anyMatch(period -> period.restartsWritable);
             if (otherServer != statement.server()
                     && !isRestartedReplica
@@ -245,6 +248,19 @@ final class StatementChecks implements SimRaft.Listener {
                 fail(Invariant.SINGLE_WRITER, statement, "while " + otherServer.name() + " is reachable and writable");
             }
         }
+    }
+
+    /** {@code set-writeable} is not checked, and only its next probe shows that a former primary has restarted. */
+    private boolean isOrderBeforeNextProbe(Statement statement, SimServer otherServer) {
+        long pollNanos = simulation
+                .configuration()
+                .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
+                .toNanos();
+        return statement
+                        .claim()
+                        .holder()
+                        .equals(new SwitchReadOnly(statement.server().key(), /* readOnly= */ false).name())
+                && simulation.faults().hadOutage(otherServer, statement.sentAtNanos() - pollNanos);
     }
 
     /** A server that is not the cluster's, or that an operator has made writable without promoting it. */
