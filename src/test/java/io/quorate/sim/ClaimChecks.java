@@ -135,7 +135,7 @@ final class ClaimChecks implements SimRaft.Listener {
         return start;
     }
 
-    /** Its rollback may be waiting for the primary, whose failure only a reconnect can confirm. */
+    /** It may be waiting for the primary, whose failure only a reconnect can confirm. */
     private boolean isTakeoverOfImpairedPrimary(RecoveryRecord recovery) {
         return recovery.isPlanned()
                 && simulation

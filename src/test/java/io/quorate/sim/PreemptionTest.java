@@ -202,9 +202,16 @@ class PreemptionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL, ''", "MYSQL, lossless", "MARIADB, lossless"})
-    void thePrimaryDiesAtEveryStepOfATakeover(Flavor flavor, String durability) {
-        killAtEveryStep(flavor, durability, sim -> {
+    @CsvSource({
+        "MYSQL, '', KILL",
+        "MYSQL, lossless, KILL",
+        "MARIADB, lossless, KILL",
+        "MYSQL, '', ISOLATE",
+        "MYSQL, lossless, HANG",
+        "MARIADB, lossless, HANG"
+    })
+    void thePrimaryFailsAtEveryStepOfATakeover(Flavor flavor, String durability, Outage outage) {
+        failAtEveryStep(flavor, durability, outage, sim -> {
             var unused = sim.takeOver("db1", Optional.of("db2"));
         });
     }
@@ -212,7 +219,7 @@ class PreemptionTest {
     @ParameterizedTest
     @EnumSource(names = {"TAKEOVER", "DRILL"})
     void thePrimaryDiesAtEveryStepOfAJobsTakeover(JobKind kind) {
-        killAtEveryStep(Flavor.MYSQL, "lossless", sim -> {
+        failAtEveryStep(Flavor.MYSQL, "lossless", Outage.KILL, sim -> {
             SimJobs jobs = new SimJobs(sim);
             jobs.start(jobs.after(Duration.ofSeconds(1), jobs.request(kind, Map.of("target", "db2:3306"), "db1")));
         });
@@ -242,27 +249,33 @@ class PreemptionTest {
         }
     }
 
-    /** Kills db1 one step later each time, until db1 has been replaced before that step. */
-    private static void killAtEveryStep(Flavor flavor, String durability, Consumer<Simulation> beginTakeover) {
-        Duration limit = limit(flavor, durability, Outage.KILL);
+    /** Fails db1 one step later each time, until db1 has been replaced before that step. */
+    private static void failAtEveryStep(
+            Flavor flavor, String durability, Outage outage, Consumer<Simulation> beginTakeover) {
+        // A silent primary lets one statement of the takeover time out, and then one probe.
+        Duration limit = limit(flavor, durability, outage).plusSeconds(outage == Outage.KILL ? 0 : 8);
         AtomicBoolean wasStillPrimary = new AtomicBoolean(true);
         int steps = 0;
         while (wasStillPrimary.get()) {
             int step = ++steps;
             Simulation.run(step, sim -> {
                 start(sim, flavor, durability);
-                AtomicReference<Instant> killedAt = new AtomicReference<>(Instant.MAX);
+                AtomicReference<Instant> failedAt = new AtomicReference<>(Instant.MAX);
                 beginTakeover.accept(sim);
                 sim.faults().atStep(step, () -> {
                     wasStillPrimary.set(!isReplaced(sim));
-                    killedAt.set(sim.clock().instant());
-                    sim.faults().kill("db1");
+                    failedAt.set(sim.clock().instant());
+                    sim.faults().beginOutage("db1", outage);
                 });
 
                 sim.await("a new primary", () -> isReplaced(sim));
 
-                assertThat(sim.clock().instant().minus(limit)).isBeforeOrEqualTo(killedAt.get());
-                sim.await("the kill", () -> !killedAt.get().equals(Instant.MAX));
+                assertThat(sim.clock().instant().minus(limit)).isBeforeOrEqualTo(failedAt.get());
+                sim.await("the failure", () -> !failedAt.get().equals(Instant.MAX));
+                if (outage != Outage.KILL) {
+                    sim.faults().endOutage("db1");
+                    sim.await("the fence", sim.server("db1")::isReadOnly);
+                }
                 sim.settle();
                 assertThat(sim.servers()).filteredOn(SimServer::isWritable).hasSize(1);
             });

@@ -36,11 +36,17 @@ record AcknowledgerAction(
         }
         try {
             InstanceKey key = repair.replica();
-            if (addToRecord(primary) && enableSemiSync(primary) && reconnects.mayStart(key, primary)) {
+            if (addToRecord(primary)
+                    && enableSemiSync(primary)
+                    && reconnects.mayStart(key, primary, ForcedReconnects.Purpose.REPAIR)) {
                 RepairAudit.record(
                         services, "durability", key, "Enabled semi-sync on " + key + ", whose primary is unreachable");
                 reconnects.start(
-                        key, repair.channel(), services.tasks().instant(), ended -> probeNow.accept(Set.of(key)));
+                        key,
+                        repair.channel(),
+                        ForcedReconnects.Purpose.REPAIR,
+                        services.tasks().instant(),
+                        ended -> probeNow.accept(Set.of(key)));
             }
         } finally {
             schedule.end(primary, services.tasks().instant());

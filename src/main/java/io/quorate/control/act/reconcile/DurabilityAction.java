@@ -281,9 +281,14 @@ final class DurabilityAction {
     private void reconnect(InstanceKey replica, ReplicationChannel channel) {
         CompletableFuture<ForcedReconnect> result = new CompletableFuture<>();
         if (obstacle(replica).isEmpty()
-                && reconnects.mayStart(replica, channel.source())
+                && reconnects.mayStart(replica, channel.source(), ForcedReconnects.Purpose.REPAIR)
                 && reconnects
-                        .start(replica, channel, services.tasks().instant(), result::complete)
+                        .start(
+                                replica,
+                                channel,
+                                ForcedReconnects.Purpose.REPAIR,
+                                services.tasks().instant(),
+                                result::complete)
                         .isPresent()) {
             services.tasks().waitFor(result, RECONNECT_TIMEOUT);
         }

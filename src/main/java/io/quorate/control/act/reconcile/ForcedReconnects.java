@@ -26,6 +26,12 @@ public final class ForcedReconnects {
     /** The time for a failover to start. Commits wait meanwhile if the source resumes, so it is short. */
     private static final Duration FAILOVER_START_TIME = Duration.ofMillis(500);
 
+    public enum Purpose {
+        /** The source is unreachable. A takeover that only waits for that source does not defer the reconnect. */
+        CONFIRM_FAILURE,
+        REPAIR
+    }
+
     /** @param retryAt {@link Instant#MAX} while an attempt is running */
     private record Entry(ReplicaReconnect reconnect, Consumer<ForcedReconnect> onEnded, Instant retryAt) {
         Entry withRetryAt(Instant time) {
@@ -44,8 +50,8 @@ public final class ForcedReconnects {
      * Whether a reconnect may start. False while the replica has an unfinished reconnect, while a recovery of its
      * source is running, and after the source has been replaced.
      */
-    public boolean mayStart(InstanceKey replica, InstanceKey source) {
-        return !isUnfinished(replica) && permission(replica, source) == ReplicaReconnect.Permission.GRANTED;
+    public boolean mayStart(InstanceKey replica, InstanceKey source, Purpose purpose) {
+        return !isUnfinished(replica) && permission(replica, source, purpose) == ReplicaReconnect.Permission.GRANTED;
     }
 
     /**
@@ -55,8 +61,12 @@ public final class ForcedReconnects {
      * @return the pending reconnect; empty if another reconnect of the replica has just started
      */
     public Optional<ForcedReconnect> start(
-            InstanceKey replica, ReplicationChannel channel, Instant now, Consumer<ForcedReconnect> onEnded) {
-        return add(replica, channel, onEnded).map(entry -> {
+            InstanceKey replica,
+            ReplicationChannel channel,
+            Purpose purpose,
+            Instant now,
+            Consumer<ForcedReconnect> onEnded) {
+        return add(replica, channel, purpose, onEnded).map(entry -> {
             services.tasks().execute(() -> attempt(replica, entry, now));
             return ForcedReconnect.pending(replica, channel.source(), now);
         });
@@ -74,7 +84,7 @@ public final class ForcedReconnects {
 
     /** Finishes a reconnect that another process began. Blocks the calling thread. */
     void finishOrphanedReconnect(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
-        add(replica, channel, onEnded).ifPresent(entry -> {
+        add(replica, channel, Purpose.REPAIR, onEnded).ifPresent(entry -> {
             // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just
             // finished.
             if (ReconnectIntent.of(services.log().state(), replica).isPresent()) {
@@ -97,14 +107,15 @@ public final class ForcedReconnects {
         });
     }
 
-    private Optional<Entry> add(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
+    private Optional<Entry> add(
+            InstanceKey replica, ReplicationChannel channel, Purpose purpose, Consumer<ForcedReconnect> onEnded) {
         ReplicaReconnect reconnect = new ReplicaReconnect(
                 services.gateways(),
                 services.log(),
                 services.tasks(),
                 replica,
                 channel,
-                () -> permission(replica, channel.source()));
+                () -> permission(replica, channel.source(), purpose));
         Entry entry = new Entry(reconnect, onEnded, Instant.MAX);
         return unfinishedReconnects.putIfAbsent(replica, entry) == null ? Optional.of(entry) : Optional.empty();
     }
@@ -129,11 +140,12 @@ public final class ForcedReconnects {
         }
     }
 
-    private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source) {
+    private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source, Purpose purpose) {
         ReplicatedState state = services.log().state();
-        ReplicaReconnect.Permission ofSource = services.activity().isAwaitedByRollback(source)
-                ? ReplicaReconnect.Permission.GRANTED
-                : ReplicaReconnect.Permission.of(state.recoveries(), source);
+        ReplicaReconnect.Permission ofSource =
+                purpose == Purpose.CONFIRM_FAILURE && services.activity().isAwaited(source)
+                        ? ReplicaReconnect.Permission.GRANTED
+                        : ReplicaReconnect.Permission.of(state.recoveries(), source);
         // A recovery that has put the replica below another server for the time being may move it back at any moment.
         boolean mayBeMovedBack = state.clusterIntents()
                 .changing(replica)

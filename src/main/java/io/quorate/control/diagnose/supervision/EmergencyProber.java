@@ -169,9 +169,13 @@ final class EmergencyProber {
         List<ForcedReconnect> startedReconnects = new ArrayList<>();
         for (InstanceKey key : action.targets()) {
             Optional<ReplicationChannel> channel = topology.member(key).flatMap(Member::channel);
+            ForcedReconnects.Purpose purpose =
+                    topology.sourceOf(key).filter(Member::isLastCheckValid).isPresent()
+                            ? ForcedReconnects.Purpose.REPAIR
+                            : ForcedReconnects.Purpose.CONFIRM_FAILURE;
             if (channel.isEmpty()
                     || pendingReconnects.contains(key)
-                    || !reconnects.mayStart(key, channel.get().source())) {
+                    || !reconnects.mayStart(key, channel.get().source(), purpose)) {
                 continue;
             }
             EmergencyThrottle.Decision decision = throttle.tryAcquire(key, action, now);
@@ -179,7 +183,7 @@ final class EmergencyProber {
             if (decision.isAllowed()) {
                 LOG.info("Making {} reconnect to its source: {}", key, action.reason());
                 reconnects
-                        .start(key, channel.get(), now, reconnectResultListener)
+                        .start(key, channel.get(), purpose, now, reconnectResultListener)
                         .ifPresent(reconnect -> {
                             pendingReconnects.add(key);
                             startedReconnects.add(reconnect);

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The writes that a failover or takeover has stopped on its primary. Every rollback restores them here. If that fails,
@@ -55,11 +56,10 @@ public record PausedWrites(RecoveryContext context) {
             return left(
                     " is fenced and is not made writable again; bring its successor back, or run release-fence and set-writeable on it");
         }
-        try {
-            return restoreUntil(context.tasks().deadline(retryTime), plan, required, guard);
-        } finally {
-            context.services().activity().setAwaitedByRollback(primary(), /* isAwaited= */ false);
-        }
+        Supplier<Result> attempts = () -> restoreUntil(context.tasks().deadline(retryTime), plan, required, guard);
+        return context.request().isTakeover()
+                ? context.services().activity().whileAwaiting(primary(), attempts)
+                : attempts.get();
     }
 
     private Result restoreUntil(Deadline deadline, Plan plan, WriteRequirements required, StepGuard guard) {
@@ -74,11 +74,6 @@ public record PausedWrites(RecoveryContext context) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
                 return left(" has restarted, and is not made writable; check it, and run set-writeable");
             }
-            context.services()
-                    .activity()
-                    .setAwaitedByRollback(
-                            primary(),
-                            context.request().isTakeover() && gate.obstacle().equals(Optional.of(primary())));
             if (report.guardRejection().isPresent()
                     || deadline.isExpired()
                     || !context.sleepUnlessPreempted(RETRY_INTERVAL)) {

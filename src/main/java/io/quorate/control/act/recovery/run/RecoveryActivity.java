@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * In-memory state that this node's recoveries share with the metrics and with the reconciler, the background task that
@@ -76,16 +77,18 @@ public final class RecoveryActivity {
         return reconnectingReplicas.contains(replica);
     }
 
-    void setAwaitedByRollback(InstanceKey primary, boolean isAwaited) {
-        if (isAwaited) {
-            awaitedPrimaries.add(primary);
-        } else {
+    /** Runs a part of a takeover that changes no replica, and may have to wait long for a primary that has failed. */
+    public <T> T whileAwaiting(InstanceKey primary, Supplier<T> part) {
+        awaitedPrimaries.add(primary);
+        try {
+            return part.get();
+        } finally {
             awaitedPrimaries.remove(primary);
         }
     }
 
-    /** Whether a takeover's rollback is only waiting for this primary to answer. It changes no replica meanwhile. */
-    public boolean isAwaitedByRollback(InstanceKey primary) {
+    /** Whether the takeover of this primary lets replicas be reconnected now, to confirm its failure. */
+    public boolean isAwaited(InstanceKey primary) {
         return awaitedPrimaries.contains(primary);
     }
 

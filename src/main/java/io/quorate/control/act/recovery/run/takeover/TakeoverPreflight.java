@@ -275,7 +275,7 @@ final class TakeoverPreflight {
         Tasks tasks = services.tasks();
         Duration limit = policy.operations().thresholds().maintenanceLag().plus(QUERY_TIMEOUT);
         CompletableFuture<Optional<String>> obstacle = tasks.fork(() -> findObstacle(context, plan));
-        if (context.waitUnlessPreempted(obstacle, limit)) {
+        if (services.activity().whileAwaiting(plan.primary(), () -> context.waitUnlessPreempted(obstacle, limit))) {
             return tasks.await(obstacle);
         }
         context.connections().to(plan.primary()).close();
