@@ -63,9 +63,13 @@ public record InterruptedPromotion(
         if (keepsSource) {
             return !server.isReadOnly();
         }
-        return server.channel()
-                .filter(channel -> topology.member(channel.source()).isPresent())
-                .isEmpty();
+        return server.channel().filter(channel -> isOfCluster(channel.source())).isEmpty();
+    }
+
+    /** An earlier candidate that was reset has left the topology, but the recovery still names it. */
+    private boolean isOfCluster(InstanceKey server) {
+        return topology.member(server).isPresent()
+                || recovery.intent().orElseThrow().stoppedReplicas().contains(server);
     }
 
     private boolean hasTakenOver() {

@@ -14,6 +14,7 @@ import io.quorate.model.Topologies;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -77,6 +78,21 @@ class InterruptedPromotionTest {
         assertThat(promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, !RESTARTED)
                         .verdict())
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void aCandidateBelowAnEarlierCandidateThatHasLeftTheTopologyIsNotPromoted() {
+        InterruptedPromotion promotion = new InterruptedPromotion(
+                recovery(RecoveryKind.PRIMARY),
+                Topologies.parse("db1 primary refused"),
+                Topologies.parse("db3 primary read-only\n+ db2 stopped")
+                        .member(key("db2"))
+                        .flatMap(Member::instance),
+                List::of,
+                !PUBLISHED,
+                !RESTARTED);
+
+        assertThat(promotion.verdict()).isEqualTo(Verdict.NOT_PROMOTED);
     }
 
     @ParameterizedTest
