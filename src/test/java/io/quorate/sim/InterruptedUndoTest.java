@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
@@ -179,5 +181,33 @@ class InterruptedUndoTest {
     private static void assertReplicates(Simulation sim, String replica, String source) {
         assertThat(sim.server(replica).source()).contains(sim.key(source));
         assertThat(sim.server(replica).isReplicating()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedForcedFailoverEndsIfAReplicaShowsThatTheUnreachablePrimaryTakesWrites(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addLoad(Duration.ofMillis(50)).useServer(sim.server("db1"));
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), () -> {
+                                script.crashLeader();
+                                sim.faults().startReplica("db3");
+                            }));
+            sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.recoveries())
+                    .hasSize(2)
+                    .allMatch(recovery -> recovery.successor().isEmpty());
+            sim.faults().endOutage("db1");
+            script.awaitCluster("db1", "db2", "db3");
+        });
     }
 }

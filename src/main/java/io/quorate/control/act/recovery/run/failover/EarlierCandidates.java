@@ -15,6 +15,7 @@ import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
@@ -125,9 +126,7 @@ final class EarlierCandidates {
         GtidSet executed = candidate.gtid().executed().orElse(null);
         boolean isAhead = executed != null
                 && probeOthers(candidate.key()).stream()
-                        .filter(primary ->
-                                primary.key().equals(failed) && !primary.isReadOnly() && !primary.isReplica())
-                        .flatMap(primary -> primary.gtid().executed().stream())
+                        .flatMap(other -> commitsOfRunningPrimary(other).stream())
                         .anyMatch(held -> UnreplicatedTransactions.of(executed, held)
                                         .isEmpty()
                                 && !UnreplicatedTransactions.of(held, executed).isEmpty());
@@ -136,6 +135,18 @@ final class EarlierCandidates {
                     Undo.RESTORE_WRITES,
                     failed + " takes writes, and " + candidate.key() + " has taken none; no replica is promoted");
         }
+    }
+
+    /** The old primary's transactions, if this server shows that it takes writes. A replica can if the leader cannot reach the primary. */
+    private Optional<GtidSet> commitsOfRunningPrimary(Instance server) {
+        InstanceKey failed = state.failure.failed();
+        if (server.key().equals(failed)) {
+            return server.gtid().executed().filter(gtids -> !server.isReadOnly() && !server.isReplica());
+        }
+        return server.channel()
+                .filter(channel ->
+                        channel.source().equals(failed) && channel.ioThread().isRunning())
+                .flatMap(channel -> LostTransactions.receivedGtids(server));
     }
 
     private InterruptedPromotion promotion(InstanceKey key, Optional<Instance> probe) {
