@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
@@ -213,5 +214,36 @@ class FailoverAfterTakeoverTest {
                         .filter(write -> !writable.get(0).hasRowOf(write)))
                 .as("lost commits")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryIsStillWatchedAfterAFailoverHasGivenItUpAsCandidate(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(4), values -> true);
+            sim.faults().beginOutage("db2", Faults.Outage.ISOLATE);
+            sim.await(
+                    "the candidate",
+                    () -> sim.recoveries().stream()
+                            .filter(RecoveryRecord::isRunning)
+                            .anyMatch(failover -> failover.intent()
+                                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                    .isPresent()));
+            sim.faults().endOutage("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            script.awaitCluster("db2", "db1");
+            // For ten minutes, any candidate that was given up is watched.
+            sim.sleep(Duration.ofMinutes(11));
+
+            script.restart("db1", /* isWritable= */ true, 0);
+            sim.sleep(Duration.ofSeconds(8));
+
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
     }
 }

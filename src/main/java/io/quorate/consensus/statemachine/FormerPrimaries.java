@@ -22,10 +22,34 @@ public final class FormerPrimaries {
     public static Optional<ServerStatus> statusOf(ReplicatedState state, InstanceKey key) {
         return state.recoveries()
                 .statuses()
-                .flatMap(statuses -> statuses.of(key))
+                .flatMap(statuses -> statuses.of(key).or(() -> statusBeforeCandidacy(state.recoveries(), key)))
                 .filter(status -> status.role() != ServerStatus.Role.REPLICA
                         && (status.state() == ServerStatus.State.LOST || status.state() == ServerStatus.State.REJOINED)
                         && !status.primary().equals(key));
+    }
+
+    /** A failover of the successor deletes the status of its candidate, also if it then promotes no server or another one. */
+    private static Optional<ServerStatus> statusBeforeCandidacy(RecoveryHistory history, InstanceKey key) {
+        RecoveryRecord demotion = history.involving(key).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().isPresent())
+                .reduce((earlier, later) -> later)
+                .filter(recovery -> recovery.failure().key().equals(key))
+                .orElse(null);
+        if (demotion == null) {
+            return Optional.empty();
+        }
+        InstanceKey successor = demotion.successor().orElseThrow();
+        boolean mayHaveBeenCandidate =
+                !history.endedAttemptsSince(successor, demotion.id()).isEmpty()
+                        && history.running().stream()
+                                .noneMatch(recovery -> recovery.intent()
+                                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                        .equals(Optional.of(key)));
+        return mayHaveBeenCandidate
+                ? Optional.of(ServerStatus.initial(
+                        demotion, key, successor, ServerStatus.State.REJOINED, demotion.startedAt()))
+                : Optional.empty();
     }
 
     /**

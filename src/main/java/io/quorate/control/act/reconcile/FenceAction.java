@@ -4,8 +4,10 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.LostCallWatch;
@@ -265,8 +267,13 @@ final class FenceAction {
     }
 
     private boolean isRepairStillValid() {
+        ReplicatedState state = services.log().state();
         return lease.rejectionReason().isEmpty()
-                && services.log().state().recoveries().serverStatuses().of(key).equals(Optional.of(status));
+                && state.recoveries()
+                        .serverStatuses()
+                        .of(key)
+                        .or(() -> FormerPrimaries.statusOf(state, key))
+                        .equals(Optional.of(status));
     }
 
     private Optional<Instance> probe(InstanceKey server) {

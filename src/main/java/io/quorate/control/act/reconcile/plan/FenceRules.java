@@ -51,7 +51,7 @@ public final class FenceRules {
                 .filter(observation -> !facts.failedPrimaryWaitPeriod().isZero()
                         && FormerPrimaries.hasRestartedWritable(facts.state(), observation))
                 .map(observation -> new ServerRepair.EnforceFence(
-                        facts.status().orElseThrow(),
+                        FormerPrimaries.statusOf(facts.state(), facts.key()).orElseThrow(),
                         observation.instance().orElseThrow(),
                         /* wasChangedBySql= */ false));
     }
