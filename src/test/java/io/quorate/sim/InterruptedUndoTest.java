@@ -210,4 +210,31 @@ class InterruptedUndoTest {
             script.awaitCluster("db1", "db2", "db3");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaStartedByHandRunsAgainIfTheLeaderDiesDuringItsMove(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().startReplica("db3"));
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db3", Kind.STOP_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.recoveries()).hasSize(2);
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
 }

@@ -191,6 +191,13 @@ public final class IntentWriter {
                 .ifPresent(last -> propose(last.intent()));
     }
 
+    /** Unlike the other methods, this one may be called by parallel tasks, while the recovery's thread waits for them. */
+    synchronized CompletionStage<Optional<String>> proposeStartByHand(InstanceKey replica) {
+        update(replica, entry -> entry.withThreads(ServerIntent.Threads.BOTH));
+        proposeAdditions();
+        return latestCommit;
+    }
+
     /** Waits for the latest proposal. Returns the reason if it is not committed. */
     public Optional<String> awaitCommit() {
         return context.tasks().await(latestCommit);

@@ -16,10 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
@@ -95,14 +94,7 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                     reports.add(report);
                     return report;
                 });
-        Set<InstanceKey> startedByHand = new ConcurrentSkipListSet<>();
-        List<NextAction> actions =
-                context.tasks().inParallel(servers, key -> converge(loop, key, intent, startedByHand));
-        if (!startedByHand.isEmpty()) {
-            startedByHand.forEach(
-                    key -> context.intent().update(key, entry -> entry.withThreads(ServerIntent.Threads.BOTH)));
-            context.intent().proposeAdditions();
-        }
+        List<NextAction> actions = context.tasks().inParallel(servers, key -> converge(loop, key, intent));
         Map<InstanceKey, String> waiting = new TreeMap<>();
         Map<InstanceKey, String> givenUp = new TreeMap<>();
         for (int i = 0; i < servers.size(); i++) {
@@ -126,14 +118,13 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                         .or(() -> waiting.isEmpty() ? Optional.empty() : guard.awaitDecision(context.tasks())));
     }
 
-    /** @param startedByHand collects the replicas that an operator has started, because the first step may stop them again */
-    private NextAction converge(
-            ConvergenceLoop loop, InstanceKey key, ClusterIntent intent, Set<InstanceKey> startedByHand) {
+    private NextAction converge(ConvergenceLoop loop, InstanceKey key, ClusterIntent intent) {
         if (isUnreachable.test(key)) {
             return new Wait("it is unreachable");
         }
         // A node without its lease cannot end stale sessions, so every server would have to wait.
         Optional<String> rejection = guard.awaitDecision(context.tasks());
+        AtomicBoolean isStartedByHand = new AtomicBoolean();
         try {
             return rejection.isPresent()
                     ? new Wait(rejection.get())
@@ -142,10 +133,12 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                             /* wasStarted= */ false,
                             server -> {
                                 ServerIntent entry = intent.server(key).orElseThrow();
-                                if (entry.isStartedByHand(server)) {
-                                    startedByHand.add(key);
+                                if (entry.isStartedByHand(server) && !isStartedByHand.getAndSet(true)) {
+                                    // The first step may stop the replica again, and the next leader must then know
+                                    // that it ran.
+                                    context.tasks().await(context.intent().proposeStartByHand(key));
                                 }
-                                return startedByHand.contains(key)
+                                return isStartedByHand.get()
                                         ? intent.with(key, entry.withThreads(ServerIntent.Threads.BOTH))
                                         : intent;
                             });
