@@ -4,15 +4,19 @@ import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
 import static io.quorate.sim.RoleChangeScript.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A failover ends without knowing whether its candidate db2 has become writable. */
+/** A failover does not know whether its candidate has become writable. */
 class CandidateInDoubtTest {
     private static void failOverWithoutAnAnswer(RoleChangeScript script) {
         Simulation sim = script.sim();
@@ -58,6 +62,43 @@ class CandidateInDoubtTest {
 
             assertThat(sim.server("db2").isWritable()).isTrue();
             assertThat(sim.server("db1").isWritable()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatCopiedFromTheCandidateDoesNotShowThatItWasPromoted(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            // db2 is preferred and copies from db3, fails to start, and is replaced by db3 as the candidate.
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(3), values -> true);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.START_REPLICATION)
+                                    .and(statement -> sim.server("db2").source().equals(Optional.of(sim.key("db3")))),
+                            () -> {
+                                sim.faults().kill("db2");
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(100),
+                                                () -> sim.faults().endOutage("db2"));
+                            });
+            script.killPrimaryAheadOf("db2");
+            sim.await(
+                    "db3 to be the candidate",
+                    () -> sim.recoveries().stream()
+                            .anyMatch(failover -> failover.intent()
+                                    .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                    .equals(Optional.of(sim.key("db3")))));
+            sim.faults().kill("db3");
+            script.crashLeader();
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.recoveries())
+                    .hasSizeGreaterThan(1)
+                    .noneMatch(failover -> failover.successor().equals(Optional.of(sim.key("db3"))));
         });
     }
 }

@@ -154,9 +154,21 @@ final class EarlierCandidates {
                 context.request().predecessor().orElseThrow(),
                 state.failure.topology(),
                 probe,
-                () -> probeOthers(key),
+                () -> probeOthers(key).stream()
+                        .filter(other -> probe.isPresent() || !hasCopiedFrom(key, other))
+                        .toList(),
                 intent.current().primary().equals(key),
                 probe.filter(context::isReadOnlyAfterRestart).isPresent());
+    }
+
+    /** Such a replica was below the donor before that became the candidate, and so does not show a promotion. */
+    private boolean hasCopiedFrom(InstanceKey donor, Instance replica) {
+        return intent.current()
+                .server(replica.key()) // An entry that is derived from an older format lists every replica as a
+                // possible donor.
+                .filter(entry -> entry.previous().isPresent())
+                .filter(entry -> entry.isRollback() && entry.interimSources().contains(donor))
+                .isPresent();
     }
 
     /** Without required GTIDs, nothing shows the loss of a commit that only the candidate had acknowledged. */
