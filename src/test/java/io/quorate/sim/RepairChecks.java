@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RepairKeys;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
@@ -138,6 +139,9 @@ final class RepairChecks {
         return primary == replica
                 || sim.state().recoveries().serverStatuses().isFenced(replica.key())
                 || wasStoppedByFailedRejoin(replica)
+                || PendingCopy.inTags(sim.tags(replica.name()))
+                        .filter(copy -> copy.phase() == PendingCopy.Phase.FAILED)
+                        .isPresent()
                 || isLostAndAhead(replica)
                 || !primary.isWritable()
                 || deliberatelyStopped.contains(replica)

@@ -151,7 +151,23 @@ final class WholeCheck {
         boolean isRepairOff = server.isRejectedBySource()
                 && faults.hasSourceLostData(server)
                 && !checked.setting(RepairKeys.REPAIR_REPLICATION);
-        return isUnsound || isLeftOutByPolicy || isRepairOff || faults.wasStopped(server);
+        return isUnsound
+                || needsCopyOfBlockedPrimary(server, primary)
+                || isLeftOutByPolicy
+                || isRepairOff
+                || faults.wasStopped(server);
+    }
+
+    /** A clone waits for the donor's commits, and the policy makes those wait for a replica. A person must give up one of the two. */
+    private boolean needsCopyOfBlockedPrimary(SimServer server, SimServer primary) {
+        return lacksAcknowledgers(primary)
+                && checked.blocksWrites()
+                && primary.instance()
+                        .gtid()
+                        .purged()
+                        .flatMap(purged ->
+                                server.instance().gtid().executed().filter(executed -> !executed.contains(purged)))
+                        .isPresent();
     }
 
     /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */
