@@ -74,9 +74,16 @@ final class FenceAction {
         this.statusWriter = new StatusWriter(services.log(), services.tasks());
         this.evidence = new FenceEvidence(
                 status,
-                other -> isUnreachable.test(other)
+                other -> isUnreachable.test(other) && !needsFreshProbe(repair, other)
                         ? Optional.empty()
                         : probeResults.computeIfAbsent(other, this::probe));
+    }
+
+    /** Whether this server's silence would fence the old primary for good. An outdated probe must not decide that. */
+    private static boolean needsFreshProbe(ServerRepair.FenceRepair repair, InstanceKey server) {
+        return repair instanceof ServerRepair.ResolveUnfinishedFailover resolution
+                && resolution.candidateHasReplicas()
+                && server.equals(resolution.status().primary());
     }
 
     void run(RepairMemory memory) {
