@@ -163,9 +163,9 @@ final class EarlierCandidates {
 
     /** Such a replica was below the donor before that became the candidate, and so does not show a promotion. */
     private boolean hasCopiedFrom(InstanceKey donor, Instance replica) {
+        // An entry that is derived from an older format has no previous state, and lists every replica as a donor.
         return intent.current()
-                .server(replica.key()) // An entry that is derived from an older format lists every replica as a
-                // possible donor.
+                .server(replica.key())
                 .filter(entry -> entry.previous().isPresent())
                 .filter(entry -> entry.isRollback() && entry.interimSources().contains(donor))
                 .isPresent();
