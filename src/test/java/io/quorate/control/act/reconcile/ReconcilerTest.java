@@ -340,8 +340,11 @@ class ReconcilerTest {
         List<ForcedReconnect> results = new ArrayList<>();
         ReplicationChannel channel =
                 observation("db2").instance().flatMap(Instance::channel).orElseThrow();
-        reconciler.reconnects().start(DB2, channel, tasks.instant(), results::add);
-        assertThat(reconciler.reconnects().mayStart(DB2, DB1)).isFalse();
+        reconciler
+                .reconnects()
+                .start(DB2, channel, ForcedReconnects.Purpose.CONFIRM_FAILURE, tasks.instant(), results::add);
+        assertThat(reconciler.reconnects().mayStart(DB2, DB1, ForcedReconnects.Purpose.CONFIRM_FAILURE))
+                .isFalse();
         loseLeadership();
         servers.server("db2").stopFailing("start");
 
@@ -351,7 +354,8 @@ class ReconcilerTest {
         assertThat(results)
                 .extracting(ForcedReconnect::result)
                 .containsExactly(ForcedReconnect.Result.INCONCLUSIVE, ForcedReconnect.Result.CONNECTED);
-        assertThat(reconciler.reconnects().mayStart(DB2, DB1)).isTrue();
+        assertThat(reconciler.reconnects().mayStart(DB2, DB1, ForcedReconnects.Purpose.CONFIRM_FAILURE))
+                .isTrue();
     }
 
     @Test
