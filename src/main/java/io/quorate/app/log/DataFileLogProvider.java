@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ public final class DataFileLogProvider implements LogProvider {
     private static final int MAX_DEFERRALS_IN_LARGE_OUTAGE = 300;
 
     private static final long SHUTDOWN_SECONDS = 2;
+    private static final Duration LAST_BACKUP_TIMEOUT = Duration.ofSeconds(4);
 
     private final LogProvider delegate;
     private final DataFileBackup backup;
@@ -100,6 +102,15 @@ public final class DataFileLogProvider implements LogProvider {
                         "data-file-backup",
                         () -> CompletableFuture.supplyAsync(this::stop, executor)
                                 .completeOnTimeout(Done.getInstance(), SHUTDOWN_SECONDS, TimeUnit.SECONDS));
+        guardian.getSystem().classicSystem().registerOnTermination((Runnable) this::awaitLastBackup);
+    }
+
+    /** A backup that takes longer than its phase of the shutdown must not write to the file of a stopped node. */
+    private void awaitLastBackup() {
+        if (!PeriodicTask.shutDownAndWait(executor, LAST_BACKUP_TIMEOUT)) {
+            LOG.warn(
+                    "The node stops during a backup to {}. Start it again before you take a dump of that file", backup);
+        }
     }
 
     @Override

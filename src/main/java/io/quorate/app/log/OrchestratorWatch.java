@@ -13,6 +13,7 @@ import io.quorate.consensus.journal.store.Session;
 import io.quorate.consensus.journal.store.StoreSettings;
 import io.quorate.consensus.log.SingleNodeLog;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class OrchestratorWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrchestratorWatch.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final SingleNodeLog log;
     private final Optional<DataFile> sqlite;
@@ -65,9 +67,12 @@ final class OrchestratorWatch {
         return blockReason;
     }
 
+    /** Waits for a running read of the SQLite file, which could otherwise create files after the node has stopped. */
     void stop() {
         executor.execute(this::disconnect);
-        executor.shutdown();
+        if (!PeriodicTask.shutDownAndWait(executor, sqlite.isPresent() ? STOP_TIMEOUT : Duration.ZERO)) {
+            LOG.debug("The node stops during a read of orchestrator's election row");
+        }
     }
 
     private void check() {

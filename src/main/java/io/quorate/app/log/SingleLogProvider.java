@@ -49,7 +49,7 @@ public final class SingleLogProvider implements LogProvider {
                     configuration, guardian.getSystem().settings().config(), log);
             orchestratorWatch = Optional.of(watch);
             ready = log.ready().thenCompose(replayed -> watch.start());
-            var unused = guardian.getSystem().getWhenTerminated().thenRun(watch::stop);
+            guardian.getSystem().classicSystem().registerOnTermination((Runnable) watch::stop);
         }
         guardian.spawn(log.behavior(), "log");
     }

@@ -2,7 +2,9 @@ package io.quorate.base.concurrent;
 
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Schedules recurring tasks. A failed run is logged, because an uncaught exception would cancel all later runs. */
 public final class PeriodicTask {
@@ -30,6 +32,17 @@ public final class PeriodicTask {
         });
         scheduler.setRemoveOnCancelPolicy(true);
         return scheduler;
+    }
+
+    /** Accepts no further tasks, and waits for those that have begun or are due. Returns false if they did not end in time. */
+    public static boolean shutDownAndWait(ExecutorService executor, Duration timeout) {
+        executor.shutdown();
+        try {
+            return executor.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private static void runLoggingFailure(ActorSystem<?> system, String failureMessage, Runnable task) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
+import io.quorate.consensus.journal.sqlite.BackupTable;
+import io.quorate.consensus.journal.sqlite.DataFile;
 import io.quorate.consensus.log.Leadership;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -13,6 +15,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,5 +60,33 @@ class OrchestratorWatchTest {
                 .until(() -> node.readModel().leadership().isLeader());
         assertThat(node.readModel().leadership().epoch()).isGreaterThan(initialLeadership.epoch());
         assertThat(node.readModel().node().problem()).isEmpty();
+    }
+
+    /** A read of a file in WAL mode creates two more files, so none may run once the node has stopped. */
+    @Test
+    void aStoppedNodeNoLongerUsesTheFile(@TempDir Path folder) throws SQLException {
+        Path file = folder.resolve("orchestrator.db");
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE notes (text TEXT)");
+            try (LocalNode node = LocalNode.withSeeds(List.of(), Map.of("SQLite3DataFile", file.toString()))) {
+                assertThat(node.readModel().leadership().isLeader()).isTrue();
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> new BackupTable(file).version().isPresent());
+                statement.execute("BEGIN EXCLUSIVE");
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> !threadsUsingADataFile().isEmpty());
+            }
+
+            assertThat(threadsUsingADataFile()).isEmpty();
+        }
+    }
+
+    private static List<Thread> threadsUsingADataFile() {
+        Set<String> classes = Set.of(DataFile.class.getName(), BackupTable.class.getName());
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(stack -> Stream.of(stack.getValue()).anyMatch(frame -> classes.contains(frame.getClassName())))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

@@ -405,7 +405,7 @@ public final class SqliteStore implements JournalStore {
             if (runningReads.writeLock().tryLock(MAX_CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
                 runningReads.writeLock().unlock();
             } else {
-                LOG.warn("Journal is being closed during a read [{}]", name);
+                LOG.warn("Journal is closed during a read; it will be checked at the next start [{}]", name);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
