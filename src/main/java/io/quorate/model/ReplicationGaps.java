@@ -78,11 +78,24 @@ public final class ReplicationGaps {
         List<MariaDbGtid> missing = otherSet.lastGtids().stream()
                 .filter(gtid -> gtid.server() == server.serverId())
                 .filter(gtid -> isBehind(loggedGtids, gtid)
+                        || lacksFirstOwnTransactions(server, gtid)
                         || executed.last(gtid.domain())
                                 .map(position -> position.sequence() < gtid.sequence())
                                 .orElseGet(server::usesMariaDbGtid))
                 .toList();
         return gap(Kind.OWN_SERVER_ID, MariaDbGtidSet.of(missing));
+    }
+
+    /**
+     * Whether the server has logged none of its own transactions in the domain, although its binary log reaches back to before
+     * this one. A binary log that began later shows nothing, because it may belong to a restored backup.
+     */
+    private static boolean lacksFirstOwnTransactions(Instance server, MariaDbGtid own) {
+        return binlogState(server)
+                .filter(logged -> logged.lastOf(own.domain(), own.server()).isEmpty())
+                .filter(logged -> logged.lastGtids().stream()
+                        .anyMatch(earlier -> earlier.domain() == own.domain() && earlier.sequence() < own.sequence()))
+                .isPresent();
     }
 
     /** {@code gtid_binlog_state}; unlike the position, it does not advance when events are skipped. */
@@ -194,8 +207,12 @@ public final class ReplicationGaps {
             // Ignore purged GTIDs if the replica uses binlog coordinates: it may have been restored from a backup
             // without setting gtid_purged, and so have the data without the GTIDs.
             OracleGtidSet expectedGtids = channel.usesGtid() ? missingGtids : missingGtids.subtract(purged);
+            // In a ring, the replica is its own ancestor. Its own transactions cannot be on their way to it.
+            List<Member> otherAncestors = upstream.stream()
+                    .filter(ancestor -> !ancestor.key().equals(replica.key()))
+                    .toList();
             OracleGtidSet skipped =
-                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.gaps()));
+                    expectedGtids.without(uuids(otherAncestors)).union(expectedGtids.intersect(received.gaps()));
             if (!skipped.isEmpty() && !hasReadToEnd(channel, sourceServer)) {
                 skipped = loggedBefore(retrieved.intersect(sourceExecuted), skipped, purged, source);
             }

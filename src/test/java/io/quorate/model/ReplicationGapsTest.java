@@ -38,6 +38,7 @@ class ReplicationGapsTest {
             stopped replica lacks events with its server ID | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
             replica moved past events with its server ID    | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
             replica skipped its own events, source is idle  | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
+            replica skipped all of its own events           | * mariadb;p gtid=0-2-9,0-1-7;+ r gtid=0-2-9,0-1-7 binlog-state=0-1-7   | OWN_SERVER_ID
             replica lacks its own events in GTID domain 1   | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
             GTID position was advanced manually             | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-1-42                   | SKIPPED
             replica was restored from a recent backup       | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-1-40                         | ''

@@ -4,16 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.model.IncompleteData;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
-import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
@@ -152,44 +147,6 @@ class ExpectedFailuresTest {
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             assertThat(sim.server("db2").hasRowOf(write)).isFalse();
-        });
-    }
-
-    @Test
-    void aMariaDbTargetThatKeptItsSourceStillSkipsItsOwnLostCommitUnnoticed() {
-        RoleChangeScript.run(Flavor.MARIADB, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2", "db3");
-            script.start();
-            // The target dies after its first commit, and before it has lost its source.
-            List<Write> writes = new ArrayList<>();
-            sim.faults()
-                    .beforeStatement(
-                            RoleChangeScript.on("db2", Kind.STOP_REPLICATION)
-                                    .and(statement -> sim.server("db2").isWritable()),
-                            () -> {
-                                writes.add(
-                                        sim.network().addClient("application").write(sim.server("db2")));
-                                sim.faults()
-                                        .runAfter(
-                                                Duration.ofMillis(100),
-                                                () -> sim.faults().kill("db2"));
-                            });
-            sim.faults()
-                    .onStatement(
-                            RoleChangeScript.on("db2", Kind.STOP_REPLICATION)
-                                    .and(statement -> sim.server("db2").isWritable()),
-                            StatementOutcome.LOSE_REQUEST);
-            var unused = sim.takeOver("db1", Optional.of("db2"));
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
-
-            sim.faults().restart("db2", /* isWritable= */ false, 1);
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
-
-            assertThat(sim.servers()).anyMatch(server -> server.isWritable() && server.hasRowOf(writes.get(0)));
-            assertThat(sim.server("db2").isReplicating()).isTrue();
-            assertThat(sim.server("db2").hasRowOf(writes.get(0))).isFalse();
-            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
         });
     }
 }

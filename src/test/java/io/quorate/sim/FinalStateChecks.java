@@ -314,11 +314,9 @@ final class FinalStateChecks {
         }
         Set<Long> expected = clientWrites(primary);
         for (SimServer server : reachableServers()) {
-            boolean isCoPrimaryThatLostData = primary.source().equals(Optional.of(server.key()))
-                    && simulation.faults().hasLostData(server);
+
             if (replicatesFrom(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
-                    && !isCoPrimaryThatLostData
                     && !wasAwayWhileItsSourceLostData(server)
                     && !isLeftBlockedBySemiSync(server, primary)) {
                 Set<Long> actual = clientWrites(server);

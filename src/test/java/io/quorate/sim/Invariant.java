@@ -135,7 +135,7 @@ public enum Invariant {
 
     /**
      * A server that replicates from the primary ends with the same rows, apart from errant transactions. This is
-     * not checked for a server tagged {@code incomplete-data} or for a co-primary that lost transactions. It is
+     * not checked for a server tagged {@code incomplete-data}. It is
      * not checked at all once a primary has restarted writable without its last transactions.
      * A replica whose source lost its last transactions may still have those rows.
      */
