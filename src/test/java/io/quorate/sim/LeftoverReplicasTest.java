@@ -183,6 +183,26 @@ class LeftoverReplicasTest {
         });
     }
 
+    /** A MariaDB replica that is connecting to a hung source stops only after {@code slave_net_timeout}. */
+    @Test
+    void replicasThatStopTooLateForTheirRelocationStillLeaveTheHungSource() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addReplica("db4", "db2");
+            script.start();
+            sim.faults().beginOutage("db2", Outage.HANG);
+            sim.sleep(Duration.ofSeconds(70));
+
+            sim.await(sim.recover("db2", Optional.empty()));
+            assertThat(sim.recoveries().get(0).successor()).isEmpty();
+            sim.sleep(Duration.ofSeconds(70));
+
+            script.awaitCluster("db1", "db3", "db4");
+        });
+    }
+
     @Test
     void aReplicaThatFailsRightAfterATakeoverHasMovedItFollowsTheNextFailover() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

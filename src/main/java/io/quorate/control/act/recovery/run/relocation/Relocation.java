@@ -60,6 +60,9 @@ public final class Relocation implements Procedure {
     /** The replicas to retry in the background, each with the reason. */
     private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
 
+    /** For each replica, the target of the last round that tried to move it. */
+    private final Map<InstanceKey, InstanceKey> plannedSources = new TreeMap<>();
+
     public Relocation(RecoveryContext context, RelocationPlanner planner) {
         RecoveryRequest request = context.request();
         this.context = context;
@@ -225,6 +228,7 @@ public final class Relocation implements Procedure {
 
     private PlanReport move(RelocationRound round) {
         context.record(round.describe());
+        round.replicas().forEach(key -> plannedSources.put(key, round.target()));
         ReplicaMoves.MoveOutcome moveOutcome = moves.run(round.plan(), blockedReplicas);
         pendingRetries.putAll(moveOutcome.deferred());
         moveOutcome.deferred().forEach((key, reason) -> progress.addError(key + " is not moved yet: " + reason));
@@ -258,11 +262,23 @@ public final class Relocation implements Procedure {
                     .filter(replica ->
                             state.unreachableReplicas().contains(replica.key()) && ReplicaMoves.isHung(replica))
                     .forEach(replica -> retries.put(replica.key(), "it is unreachable"));
+        } else {
+            recordPlannedSources();
         }
         tasks.await(moves.retryLater(retries));
         intentWriter.settle(state.pendingReplicas().stream()
                 .filter(key -> context.request().predecessor().isEmpty() && !retries.containsKey(key))
                 .toList());
+    }
+
+    /** Without a successor, the intent would put the replicas that are not moved yet back below the failed server. */
+    private void recordPlannedSources() {
+        pendingRetries
+                .keySet()
+                .forEach(key -> intentWriter.update(
+                        key, entry -> entry.withWantedSource(Optional.ofNullable(plannedSources.get(key)))));
+        intentWriter.proposeAdditions();
+        intentWriter.awaitCommit().ifPresent(progress::addError);
     }
 
     private ProcedureResult result(RelocationState state) {
