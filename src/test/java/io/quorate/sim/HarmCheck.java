@@ -282,14 +282,16 @@ final class HarmCheck {
                 && hasCriticalFinding();
     }
 
-    /** {@code semiSync=exact} works through a recovery, and a downtime of the primary stops every recovery. */
+    /** {@code semiSync=exact} works through a recovery, and a downtime of the primary or disabled recoveries stop it. */
     private boolean isExactSemiSyncSuspended() {
         return checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
-                && sim.leader()
-                        .flatMap(
-                                leader -> leader.view().member(cluster.primary().key()))
-                        .filter(primary -> primary.isDowntimedAt(sim.clock().instant()))
-                        .isPresent();
+                && (sim.state().recoveries().areRecoveriesDisabled()
+                        || sim.leader()
+                                .flatMap(leader ->
+                                        leader.view().member(cluster.primary().key()))
+                                .filter(primary ->
+                                        primary.isDowntimedAt(sim.clock().instant()))
+                                .isPresent());
     }
 
     /** The servers keep the settings that {@code semiSync=exact} has made. */

@@ -153,6 +153,7 @@ final class WholeCheck {
                 && !checked.setting(RepairKeys.REPAIR_REPLICATION);
         return isUnsound
                 || needsCopyOfBlockedPrimary(server, primary)
+                || needsCopyThatNoPolicyPermits(server, primary)
                 || isLeftOutByPolicy
                 || isRepairOff
                 || faults.wasStopped(server);
@@ -160,14 +161,20 @@ final class WholeCheck {
 
     /** A clone waits for the donor's commits, and the policy makes those wait for a replica. A person must give up one of the two. */
     private boolean needsCopyOfBlockedPrimary(SimServer server, SimServer primary) {
-        return lacksAcknowledgers(primary)
-                && checked.blocksWrites()
-                && primary.instance()
-                        .gtid()
-                        .purged()
-                        .flatMap(purged ->
-                                server.instance().gtid().executed().filter(executed -> !executed.contains(purged)))
-                        .isPresent();
+        return lacksAcknowledgers(primary) && checked.blocksWrites() && lacksPurgedTransactions(server, primary);
+    }
+
+    /** Only a failed primary is erased automatically. */
+    private boolean needsCopyThatNoPolicyPermits(SimServer server, SimServer primary) {
+        return !checked.hasBeenPrimary(server) && lacksPurgedTransactions(server, primary);
+    }
+
+    private static boolean lacksPurgedTransactions(SimServer server, SimServer primary) {
+        return primary.instance()
+                .gtid()
+                .purged()
+                .flatMap(purged -> server.instance().gtid().executed().filter(executed -> !executed.contains(purged)))
+                .isPresent();
     }
 
     /** It would skip them as a replica, so it needs a new copy or another {@code server_id} in its option file. */
