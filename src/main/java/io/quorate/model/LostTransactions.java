@@ -162,6 +162,25 @@ public final class LostTransactions {
     }
 
     /**
+     * The GTIDs that a replica holds, and that its source has assigned since it last started. Empty if the replica has not
+     * connected since then. If the source has reused these GTIDs, nothing shows which of the two transactions the replica has.
+     */
+    public static Optional<GtidSet> assignedSinceStart(Instance source, Instance replica) {
+        boolean hasConnectedSinceStart = replica.channel()
+                .filter(channel -> channel.source().equals(source.key())
+                        && !channel.readCoordinates().isEmpty())
+                .flatMap(channel -> source.gtid()
+                        .binlogStart()
+                        .filter(start ->
+                                !BinlogCoordinates.binary(start.file(), 0).isAfter(channel.readCoordinates())))
+                .isPresent();
+        return receivedGtids(replica)
+                .filter(received -> hasConnectedSinceStart)
+                .flatMap(received -> missingAtStart(source, received))
+                .flatMap(missing -> reusedGtids(source, missing));
+    }
+
+    /**
      * A MariaDB server that has lost or reset all of a domain's binary log numbers its next transactions from the start. Its
      * binlog state, unlike its position, holds nothing that came with a restored backup.
      */

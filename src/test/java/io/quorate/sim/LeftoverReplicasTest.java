@@ -8,6 +8,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.Faults.Outage;
@@ -200,6 +201,34 @@ class LeftoverReplicasTest {
             sim.sleep(Duration.ofSeconds(70));
 
             script.awaitCluster("db1", "db3", "db4");
+        });
+    }
+
+    /** A replica that was down rejoins, and one that hung is repointed in the background. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, KILL", "MYSQL, ISOLATE", "MARIADB, KILL", "MARIADB, ISOLATE"})
+    void aReplicaThatFetchesReusedGtidsFromTheOldPrimaryIsTagged(Flavor flavor, Outage outage) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db3").setConnectRetry(Duration.ofSeconds(1));
+            script.start();
+            sim.faults().beginOutage("db3", outage);
+            sim.sleep(Duration.ofMinutes(2));
+            Write lost = script.commit("db1");
+            sim.await("the row on db2", () -> sim.server("db2").hasRowOf(lost));
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            sim.faults().restart("db1", /* isWritable= */ true, 1);
+            Write reused = script.commit("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            sim.faults().endOutage("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db3").hasRowOf(reused)).isTrue();
+            assertThat(sim.server("db3").source()).contains(sim.key("db1"));
+            assertThat(sim.tags("db3")).containsKey(IncompleteData.TAG);
         });
     }
 

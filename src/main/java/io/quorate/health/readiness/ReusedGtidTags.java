@@ -6,6 +6,7 @@ import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
@@ -44,6 +45,7 @@ final class ReusedGtidTags {
                                 member.isLastCheckValid() && !LostTransactions.isTaggedWithReusedGtids(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
+                divergedReplicas(status.key(), fleet).forEach(replica -> changes.add(putDivergedTag(replica)));
             }
         }
         return changes;
@@ -52,8 +54,7 @@ final class ReusedGtidTags {
     private static void addChanges(Diagnosis diagnosis, List<MetadataChange> changes) {
         Member member = diagnosis.facts().member();
         if (diagnosis.facts().hasDiverged()) {
-            changes.add(new MetadataChange.PutTag(
-                    member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
+            changes.add(putDivergedTag(member));
         }
         if (!LostTransactions.isTaggedWithReusedGtids(member)) {
             diagnosis
@@ -61,6 +62,30 @@ final class ReusedGtidTags {
                     .reusedGtids()
                     .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
         }
+    }
+
+    /** A replica that returns after the failover connects to the fenced server by itself. */
+    private static List<Member> divergedReplicas(InstanceKey fencedServer, FleetView fleet) {
+        Instance source = fleet.member(fencedServer)
+                .filter(LostTransactions::isTaggedWithReusedGtids)
+                .flatMap(Member::instance)
+                .orElse(null);
+        if (source == null) {
+            return List.of();
+        }
+        return fleet.clusterOf(fencedServer).stream()
+                .flatMap(cluster -> cluster.topology().replicasOf(fencedServer).stream())
+                .filter(replica -> replica.isLastCheckValid()
+                        && !replica.annotations().tags().containsKey(ReplicationGap.TAG))
+                .filter(replica -> replica.instance()
+                        .flatMap(server -> LostTransactions.assignedSinceStart(source, server))
+                        .isPresent())
+                .toList();
+    }
+
+    private static MetadataChange putDivergedTag(Member replica) {
+        return new MetadataChange.PutTag(
+                replica.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue());
     }
 
     private static Optional<GtidSet> gtidsReusedByFencedServer(

@@ -27,6 +27,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,16 @@ public record ConvergenceLoop(
         @Override
         public boolean isFenced(InstanceKey key) {
             return state().recoveries().serverStatuses().isFenced(key);
+        }
+
+        @Override
+        public boolean hasRestartedSinceRecovery(Instance server) {
+            Instant latestStart =
+                    loop.services.tasks().instant().minus(server.uptime()).plusSeconds(1);
+            return state().recoveries()
+                    .recovery(recoveryUid)
+                    .filter(recovery -> latestStart.isAfter(recovery.startedAt()))
+                    .isPresent();
         }
 
         @Override

@@ -112,7 +112,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
     }
 
     private PlanningResult planWithoutClone(Checked<RejoinServers> pair, PlanContext planContext) {
-        return pair.check(servers -> ReusedGtidCheck.check(server, servers.successor(), planContext))
+        return pair.check(servers -> ReusedGtidCheck.check(servers.rejoiningServer(), servers.successor(), planContext))
                 .check(RejoinChecks::checkNotAhead)
                 .check(RejoinChecks::checkNoRelayLogLoss)
                 .check(RejoinChecks::checkNoGap)

@@ -6,10 +6,11 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
+import io.quorate.model.Member;
 import java.util.Optional;
 
 /**
- * Refuses to rejoin a former primary that has reused GTIDs. A server that loses transactions in a restart assigns
+ * Refuses to rejoin a former primary that has reused GTIDs, or a replica that has fetched them. A server that loses transactions in a restart assigns
  * their GTIDs to new transactions. The same GTID then identifies one transaction on that server and another on its
  * successor.
  */
@@ -17,7 +18,30 @@ final class ReusedGtidCheck {
 
     private ReusedGtidCheck() {}
 
-    static Optional<Refusal> check(InstanceKey server, Instance successor, PlanContext planContext) {
+    static Optional<Refusal> check(Instance server, Instance successor, PlanContext planContext) {
+        return checkFormerPrimary(server.key(), successor, planContext)
+                .or(() -> checkReplica(server, successor, planContext));
+    }
+
+    private static Optional<Refusal> checkReplica(Instance replica, Instance successor, PlanContext planContext) {
+        return replica.upstream()
+                .filter(source -> !source.equals(successor.key()))
+                .flatMap(planContext::member)
+                .filter(source -> LostTransactions.gtidsReusedByFormerPrimary(
+                                source, successor, planContext.failoverStartedAt())
+                        .isPresent())
+                .flatMap(Member::instance)
+                .flatMap(source -> LostTransactions.assignedSinceStart(source, replica)
+                        .map(reusedGtids -> new Refusal(
+                                RefusalCode.ERRANT_TRANSACTIONS,
+                                replica.key() + " has replicated from " + source.key()
+                                        + " after that server had reused GTIDs, so its rows may differ from those of "
+                                        + successor.key() + ": " + reusedGtids.toLine(),
+                                "run rebuild " + replica.key() + " --erase")));
+    }
+
+    private static Optional<Refusal> checkFormerPrimary(
+            InstanceKey server, Instance successor, PlanContext planContext) {
         return planContext
                 .member(server)
                 .flatMap(member ->

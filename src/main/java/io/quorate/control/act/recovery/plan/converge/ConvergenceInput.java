@@ -38,6 +38,9 @@ public record ConvergenceInput(
 
         boolean isFenced(InstanceKey key);
 
+        /** Whether a server that has just been probed may have started after the recovery began. */
+        boolean hasRestartedSinceRecovery(Instance server);
+
         /** Whether the server is recorded as demoted, without a fence. */
         boolean isFormerPrimary(InstanceKey key);
 

@@ -174,6 +174,7 @@ final class SourceMove {
         // A new primary will never get the replica's extra transactions. Any other new source may just be lagging.
         return findCycle(target)
                 .or(() -> extraTransactions(target)
+                        .or(this::writtenAfterRestartOfFencedSource)
                         .map(extra -> entry.kind().replacesPrimary()
                                 ? new NeedsOperator(
                                         "it holds transactions that " + wanted + " lacks: " + extra.toLine())
@@ -225,6 +226,17 @@ final class SourceMove {
                                 .subtract(writtenByIntermediateSource(oracle)),
                         mariaDb -> mariaDb.withoutServers(Set.of(server.serverId()))))
                 .filter(extra -> !extra.isEmpty());
+    }
+
+    /** These may carry GTIDs that the successor has, if the source lost transactions in its restart. */
+    private Optional<GtidSet> writtenAfterRestartOfFencedSource() {
+        if (input.isInRecovery() || !input.others().isFenced(channel.source())) {
+            return Optional.empty();
+        }
+        return input.others()
+                .probe(channel.source())
+                .filter(input.others()::hasRestartedSinceRecovery)
+                .flatMap(source -> LostTransactions.assignedSinceStart(source, input.server()));
     }
 
     /** A replica's own writes are errant, so no other source will ever catch up with them. */

@@ -41,6 +41,11 @@ public record ConvergenceFixture(Topology topology, Set<InstanceKey> fenced) imp
     }
 
     @Override
+    public boolean hasRestartedSinceRecovery(Instance server) {
+        return false;
+    }
+
+    @Override
     public boolean isFenced(InstanceKey key) {
         return fenced.contains(key);
     }
