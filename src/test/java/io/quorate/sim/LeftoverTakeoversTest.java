@@ -417,4 +417,26 @@ class LeftoverTakeoversTest {
             script.awaitCluster("db1", "db2");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatAnOperatorStartsJustBeforeItsRollbackKeepsRunning(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().onStatement(RoleChangeScript.on("db1", Kind.SET_READ_ONLY), StatementOutcome.FAIL);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server() == sim.server("db3")
+                                    && sim.server("db3").source().equals(Optional.of(sim.key("db2"))),
+                            () -> sim.faults().startReplica("db3"));
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
 }

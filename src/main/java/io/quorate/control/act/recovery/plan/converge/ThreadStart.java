@@ -55,6 +55,10 @@ record ThreadStart(ConvergenceInput input) {
         InstanceKey key = input.key();
         ServerIntent.Threads wanted = wantedThreads(source);
         List<Step> steps = new ArrayList<>(earlierSteps);
+        if (!steps.isEmpty() && steps.get(0) instanceof Step.StopReplication && isStoppedByOperator()) {
+            // If the operator starts the replica just now, the next step then fails instead of undoing the start.
+            steps.remove(0);
+        }
         boolean isBack = isPreviousSource(source);
         if (wanted.io() && !isBack) {
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
@@ -86,6 +90,14 @@ record ThreadStart(ConvergenceInput input) {
             return entry.threads();
         }
         return entry.threads().io() ? ServerIntent.Threads.BOTH : ServerIntent.Threads.NONE;
+    }
+
+    private boolean isStoppedByOperator() {
+        return input.entry().isStoppedReplica()
+                && input.server()
+                        .channel()
+                        .map(ServerIntent.Threads::startedIn)
+                        .equals(Optional.of(ServerIntent.Threads.NONE));
     }
 
     private boolean isPreviousSource(InstanceKey source) {
