@@ -2,9 +2,12 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -141,6 +144,38 @@ class RestartedCandidateTest {
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
             sim.faults().endOutage("db2");
             assertThat(sim.server("db2").isWritable()).isFalse();
+        });
+    }
+
+    /** The next leader records the candidate as read-only and without a source, which looks the same as after a restart. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSuccessorWithoutReplicasThatRestartsRightAfterItsPromotionIsReopened(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().transferLeadership()));
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofMillis(1),
+                                            () -> sim.faults().kill("db2")));
+            sim.faults().kill("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster("db2");
         });
     }
 }

@@ -180,12 +180,18 @@ public final class LastKnownTopology {
         return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
                 && (PrimaryRole.recordedIn(storedRecord).isPresent()
                         || hasTag(observation.key(), Acknowledgers.TAG)
+                        || isFromDuringPromotion(storedRecord)
                         || FormerPrimaries.statusOf(log.state(), observation.key())
                                 .isPresent())
                 && observation
                         .instance()
                         .filter(storedRecord.identity()::matches)
                         .isPresent();
+    }
+
+    /** The record of a server that was not writable yet looks the same as the server after a restart. */
+    private boolean isFromDuringPromotion(LastKnownServer storedRecord) {
+        return storedRecord.profile().isReadOnly() && writableAt(storedRecord).isPresent();
     }
 
     /** A restarted node has only the source's record, and would take the replica to have lost that source's last commits. */
