@@ -51,7 +51,7 @@ final class FenceAction {
     private final ServerStatus status;
     private final InstanceKey key;
     private final LeaderLease lease;
-    private final Predicate<InstanceKey> isUnreachable;
+
     private final StatusWriter statusWriter;
     private final Map<InstanceKey, Optional<Instance>> probeResults = new HashMap<>();
     private final FenceEvidence evidence;
@@ -70,20 +70,13 @@ final class FenceAction {
         this.status = repair.status();
         this.key = status.key();
         this.lease = lease;
-        this.isUnreachable = isUnreachable;
+
         this.statusWriter = new StatusWriter(services.log(), services.tasks());
         this.evidence = new FenceEvidence(
                 status,
-                other -> isUnreachable.test(other) && !needsFreshProbe(repair, other)
+                other -> isUnreachable.test(other)
                         ? Optional.empty()
-                        : probeResults.computeIfAbsent(other, this::probe));
-    }
-
-    /** Whether this server's silence would fence the old primary for good. An outdated probe must not decide that. */
-    private static boolean needsFreshProbe(ServerRepair.FenceRepair repair, InstanceKey server) {
-        return repair instanceof ServerRepair.ResolveUnfinishedFailover resolution
-                && resolution.candidateHasReplicas()
-                && server.equals(resolution.status().primary());
+                        : probeResults.computeIfAbsent(other, server -> probe(services, server)));
     }
 
     void run(RepairMemory memory) {
@@ -103,7 +96,7 @@ final class FenceAction {
     }
 
     /** A lost statement must not leave two servers writable until the next probe. */
-    private void applyWithRetry() throws ServerException {
+    void applyWithRetry() throws ServerException {
         try {
             apply();
         } catch (ServerException e) {
@@ -120,9 +113,6 @@ final class FenceAction {
             enforce(enforce.server(), enforce.wasChangedBySql());
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
             commitStatusChange(change.event(), change.messageSuffix());
-        } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
-            resolution.candidateFence().ifPresent(this::enforceCandidateFence);
-            resolveUnfinishedFailover(resolution.candidateHasReplicas());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
             recordRejoin(rejoin.source());
         } else if (repair instanceof ServerRepair.ReleasePrimary && isPrimaryAgain()) {
@@ -180,39 +170,6 @@ final class FenceAction {
         } catch (ServerException e) {
             LOG.warn("Scheduled events {} can still write on {}; disable them: {}", events, key, e.getMessage());
         }
-    }
-
-    /**
-     * A candidate that is writable only because its fence is still due has not been promoted. Taking it for the primary would
-     * leave both servers fenced. That happens only if the candidate cannot be set read-only.
-     */
-    private void enforceCandidateFence(ServerStatus fence) {
-        if (!evidence.isCandidatePromoted()) {
-            return;
-        }
-        Instance candidate = evidence.serverLookup().apply(fence.key()).orElseThrow();
-        boolean hasRestarted =
-                services.tasks().instant().minus(candidate.uptime()).isAfter(fence.since());
-        if (fence.state() == State.FENCE_PENDING || hasRestarted) {
-            try {
-                new FenceAction(
-                                services,
-                                new ServerRepair.EnforceFence(fence, candidate, /* wasChangedBySql= */ false),
-                                lease,
-                                isUnreachable)
-                        .applyWithRetry();
-            } catch (ServerException e) {
-                LOG.warn("Failed to set the candidate {} read-only: {}", fence.key(), e.getMessage());
-            }
-            probeResults.clear();
-        }
-    }
-
-    private void resolveUnfinishedFailover(boolean candidateHasReplicas) {
-        boolean isPromoted = evidence.isCandidatePromoted()
-                || (candidateHasReplicas
-                        && evidence.serverLookup().apply(status.primary()).isEmpty());
-        commitStatusChange(isPromoted ? Event.FENCE : Event.REJOINED, "");
     }
 
     private void recordRejoin(InstanceKey source) throws ServerException {
@@ -283,11 +240,11 @@ final class FenceAction {
                         .equals(Optional.of(status));
     }
 
-    private Optional<Instance> probe(InstanceKey server) {
+    static Optional<Instance> probe(RecoveryServices services, InstanceKey server) {
         try (ServerGateway gateway = services.gateways().withTimeout(server, PROBE_TIMEOUT)) {
             return Optional.of(gateway.probe());
         } catch (ServerException e) {
-            LOG.debug("Probe of {} failed while checking the fence of {}: {}", server, key, e.getMessage());
+            LOG.debug("Probe of {} failed while checking a fence: {}", server, e.getMessage());
             return Optional.empty();
         }
     }

@@ -86,6 +86,8 @@ final class RepairActions {
         }
         if (repair instanceof ServerRepair.FenceRepair fence) {
             new FenceAction(services, fence, lease, isUnreachable).run(memory);
+        } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
+            new UnfinishedFailoverAction(services, resolution, lease, isUnreachable).run(memory);
         } else if (repair instanceof ServerRepair.FinishReconnect finish) {
             reconnects.finishOrphanedReconnect(
                     finish.replica(),

@@ -47,7 +47,7 @@ public sealed interface ServerRepair {
      */
     record ResolveUnfinishedFailover(
             ServerStatus status, boolean candidateHasReplicas, Optional<ServerStatus> candidateFence)
-            implements FenceRepair {}
+            implements ServerRepair {}
 
     /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
     record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}
