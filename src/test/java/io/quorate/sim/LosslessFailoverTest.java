@@ -443,6 +443,22 @@ class LosslessFailoverTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aShortPartitionDoesNotPromoteTheOnlyRemoteReplica(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            startAcrossDataCenters(sim, List.of("db3"), List.of("db2"));
+
+            List.of("db1", "db3").forEach(host -> sim.faults().beginOutage(host, Outage.ISOLATE));
+            sim.sleep(Duration.ofSeconds(7));
+            List.of("db1", "db3").forEach(host -> sim.faults().endOutage(host));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            new RoleChangeScript(sim).awaitCluster("db1", "db2", "db3");
+        });
+    }
+
     private static LosslessChecks startAcrossDataCenters(Simulation sim, List<String> east, List<String> west) {
         sim.addCluster("db1");
         east.forEach(host -> sim.addReplica(host, "db1"));

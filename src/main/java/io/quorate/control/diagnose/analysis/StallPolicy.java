@@ -70,7 +70,7 @@ public record StallPolicy(Kind kind, Duration delay) {
         if (kind == Kind.CANNOT_ACKNOWLEDGE && confirmation.isStallTimeoutBinding()) {
             kind = Kind.SET_BY_POLICY;
         } else if (kind == Kind.CANNOT_ACKNOWLEDGE
-                && !canEverySuccessorCommit(topology, primary, confirmation.durability())) {
+                && !canEverySuccessorCommit(topology, primary, confirmation.durability(), canBeStopped)) {
             kind = Kind.SUCCESSOR_CANNOT_COMMIT;
         }
         boolean isConfirmationWindowSufficient =
@@ -141,22 +141,30 @@ public record StallPolicy(Kind kind, Duration delay) {
                 : Kind.UNCONTROLLED_REPLICAS;
     }
 
-    /** The successor is chosen only after the replicas have been stopped, so any of them may be promoted. */
-    private static boolean canEverySuccessorCommit(Topology topology, InstanceKey key, DurabilityPolicy policy) {
+    /**
+     * The successor is chosen only after the replicas have been stopped, so any of them may be promoted. A replica that cannot
+     * be stopped does not follow it, even if no probe of that replica has failed yet.
+     */
+    private static boolean canEverySuccessorCommit(
+            Topology topology, InstanceKey key, DurabilityPolicy policy, Predicate<Member> canBeStopped) {
         Member primary = topology.member(key).orElseThrow();
-        Set<InstanceKey> stoppedReplicas = topology.replicasOf(key).stream()
-                .filter(replica -> !replica.annotations().tags().containsKey(ForcedReconnect.TAG)
-                        && replica.channel()
-                                .filter(ReplicationChannel::isStoppedByOperator)
-                                .isPresent())
+        Set<InstanceKey> absentReplicas = topology.replicasOf(key).stream()
+                .filter(canBeStopped.negate().or(StallPolicy::isStoppedByOperator))
                 .map(Member::key)
                 .collect(Collectors.toSet());
         return topology.replicasOf(key).stream()
                 .filter(replica -> ServerVerdict.of(replica, topology).allows(Use.FAILOVER))
                 .flatMap(replica -> replica.instance().stream())
-                .allMatch(successor -> SemiSyncVerdict.afterFailover(
-                                topology, primary, successor, policy, stoppedReplicas)
-                        .canCommit());
+                .allMatch(
+                        successor -> SemiSyncVerdict.afterFailover(topology, primary, successor, policy, absentReplicas)
+                                .canCommit());
+    }
+
+    private static boolean isStoppedByOperator(Member replica) {
+        return !replica.annotations().tags().containsKey(ForcedReconnect.TAG)
+                && replica.channel()
+                        .filter(ReplicationChannel::isStoppedByOperator)
+                        .isPresent();
     }
 
     /**
