@@ -185,6 +185,29 @@ public record ReplicationChannel(
                 sqlState);
     }
 
+    public ReplicationChannel withRetrievedGtids(GtidSet gtids) {
+        return new ReplicationChannel(
+                name,
+                source,
+                sourceUuid,
+                user,
+                ioThread,
+                sqlThread,
+                ioError,
+                sqlError,
+                readCoordinates,
+                executedCoordinates,
+                relayCoordinates,
+                Optional.of(gtids),
+                gtidMode,
+                lag,
+                configuredDelay,
+                isFiltered,
+                security,
+                ioState,
+                sqlState);
+    }
+
     /** Returns a copy whose I/O thread is reconnecting after the given error. */
     public ReplicationChannel withConnectionError(ReplicationError error) {
         return new ReplicationChannel(

@@ -6,9 +6,11 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.server.SkipQuery;
 import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
 import java.time.Duration;
@@ -114,6 +116,36 @@ class DataErrorTest {
             sim.await(sim.takeOver("db1", Optional.empty()));
 
             assertThat(sim.server("db3").isWritable()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCommitInFlightToAStoppedReplicaDoesNotSeemToBeOnlyOnABrokenOne(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db3").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofSeconds(4));
+            script.start();
+            sim.server("db2").setLockWaitTimeouts(1_000);
+            sim.server("db3").stopReplication(ReplicationThreads.SQL);
+
+            script.commit("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db2").isApplierBroken()).isTrue();
+
+            for (int i = 0; i < 200; i++) {
+                if (i % 10 == 0) {
+                    sim.faults().delayReceiver("db3", Duration.ofMillis(800));
+                }
+                script.commit("db1");
+                sim.sleep(Duration.ofMillis(100));
+                ReadinessSummary readiness = sim.readiness("db1");
+                assertThat(readiness.successor()).contains("db3:3306");
+                assertThat(readiness.maxLoss()).contains(MaxLoss.UNRECEIVED_BY_DONORS);
+            }
         });
     }
 }

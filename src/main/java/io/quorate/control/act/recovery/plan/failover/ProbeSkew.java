@@ -73,13 +73,16 @@ public final class ProbeSkew {
                 .flatMap(ReplicationChannel::retrievedGtids)
                 .map(executedGtids.get()::union)
                 .orElse(executedGtids.get());
-        // Leave a MariaDB replica unchanged if it is stopped or has a large backlog. MariaDB positions name only the
-        // last GTID, so advancing the executed position would hide the unapplied relay logs.
+        if (isBehind(member, received, source)) {
+            return member.observation();
+        }
+        // MariaDB positions name only the last GTID, so advancing the executed position would hide unapplied relay
+        // logs.
         boolean wouldHideBacklog = replica.version().isMariaDb()
                 && (!replica.isReplicating()
                         || received.countNotIn(executedGtids.get()) >= CandidateOrder.LARGE_BACKLOG);
-        if (wouldHideBacklog || isBehind(member, received, source)) {
-            return member.observation();
+        if (wouldHideBacklog) {
+            return member.observation().withInstance(withRetrieved(replica, newestGtids));
         }
         GtidState gtid = replica.gtid();
         GtidSet advancedGtids = executedGtids.get().union(newestGtids.subtract(received));
@@ -91,6 +94,16 @@ public final class ProbeSkew {
                         gtid.errant(),
                         gtid.binlogStart(),
                         gtid.binlogState())));
+    }
+
+    private static Instance withRetrieved(Instance replica, GtidSet newestGtids) {
+        return replica.withChannels(replica.channels().stream()
+                .map(channel -> replica.channel().equals(Optional.of(channel))
+                        ? channel.retrievedGtids()
+                                .map(retrieved -> channel.withRetrievedGtids(retrieved.union(newestGtids)))
+                                .orElse(channel)
+                        : channel)
+                .toList());
     }
 
     private static boolean isBehind(Member replica, GtidSet received, Member source) {
