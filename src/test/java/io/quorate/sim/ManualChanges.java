@@ -51,6 +51,7 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
                             .filter(server -> server.isUp()
                                     && server.source().isPresent()
                                     && sim.faults().wasStopped(server)
+                                    && server.hasStoppedThread()
                                     && !server.isApplierBroken())
                             .findFirst()
                             .ifPresent(replica -> sim.faults().startReplica(replica.name())));
