@@ -206,4 +206,28 @@ class RequiredGtidsTest {
                     .contains(LostCommits.Certainty.KNOWN);
         });
     }
+
+    @Test
+    void aPrimaryThatReturnsIsNotRequiredToHoldTheErrantTransactionsOfAReplica() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
+            sim.faults().writeErrantTransaction("db3");
+            sim.sleep(SEVERAL_PROBES);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(2), values -> {
+                sim.faults().restart("db1", /* isWritable= */ false, 0);
+                return true;
+            });
+
+            // No node knows the primary's GTIDs after its restart.
+            sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofSeconds(1)));
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
 }

@@ -8,9 +8,14 @@ import io.quorate.model.LostCommits;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.GtidSource;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Reports a new primary that has lost its {@link RequiredGtids} in a restart, and drops them once they have served. */
 final class RequiredGtidsRule {
@@ -40,7 +45,9 @@ final class RequiredGtidsRule {
                 Optional.of(new ServerRepair.Commit(new IntentChange.DropRequiredGtids(key, required)));
         if (recovery.failure().key().equals(key)) {
             // The old primary has kept its role, and the analysis compares it with its replicas.
-            return primary.isReadOnly() ? Optional.empty() : drop;
+            return primary.isReadOnly() && !lacksOnlyErrantTransactions(facts, required, primary)
+                    ? Optional.empty()
+                    : drop;
         }
         boolean hasRestarted =
                 Restarts.mayHaveStartedAfter(facts.latestValidObservation().orElseThrow(), recovery.startedAt());
@@ -62,5 +69,28 @@ final class RequiredGtidsRule {
                             + missing.get().toLine())));
         }
         return primary.isReadOnly() ? Optional.empty() : drop;
+    }
+
+    /**
+     * A leader that has never probed the failed primary cannot recognize a replica's errant transactions, and requires them too.
+     * A MariaDB position proves nothing here, because its last GTID hides the earlier ones.
+     */
+    private static boolean lacksOnlyErrantTransactions(ServerFacts facts, RequiredGtids required, Instance primary) {
+        if (!(required.missingOn(primary).orElse(null) instanceof OracleGtidSet missing)) {
+            return false;
+        }
+        Set<UUID> replicaUuids = facts.topology().stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .filter(member -> member.isReplica() && !hasBeenReplaced(facts, member.key()))
+                .flatMap(member ->
+                        member.instance().flatMap(replica -> GtidSource.parseUuid(replica.serverUuid())).stream())
+                .collect(Collectors.toSet());
+        return missing.without(replicaUuids).isEmpty();
+    }
+
+    private static boolean hasBeenReplaced(ServerFacts facts, InstanceKey server) {
+        return facts.state().recoveries().involving(server).stream()
+                .anyMatch(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.failure().key().equals(server));
     }
 }
