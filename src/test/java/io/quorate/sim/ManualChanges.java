@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.sim.server.SimServer;
 import java.util.List;
@@ -51,11 +52,23 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
                             .filter(server -> server.isUp()
                                     && server.source().isPresent()
                                     && sim.faults().wasStopped(server)
-                                    && server.hasStoppedThread()
+                                    && !isCatchingUp(server)
                                     && !server.isApplierBroken())
                             .findFirst()
                             .ifPresent(replica -> sim.faults().startReplica(replica.name())));
         }
+    }
+
+    /** A failover starts such a replica itself, so an operator's start leaves no trace. */
+    private boolean isCatchingUp(SimServer replica) {
+        return sim.state()
+                .clusterIntents()
+                .changing(replica.key())
+                .flatMap(intent -> intent.server(replica.key()))
+                .filter(entry -> entry.kind() != RecoveryKind.TAKEOVER && entry.isRollback())
+                .filter(entry ->
+                        entry.interimSources().contains(replica.source().orElseThrow()))
+                .isPresent();
     }
 
     /** Moves a replica that Quorate still wants to repoint, as soon as that replica is back. Returns the check for the end. */

@@ -10,7 +10,6 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
-import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -562,12 +561,6 @@ public final class SimServer {
     public boolean isReplicating() {
         network.eventQueue.advance();
         return channel.receiver.state().isRunning() && channel.applier.isRunning();
-    }
-
-    /** Whether {@code START REPLICA} would change anything. */
-    public boolean hasStoppedThread() {
-        network.eventQueue.advance();
-        return channel.receiver.state() == ThreadState.STOPPED || !channel.applier.isRunning();
     }
 
     /** Whether the SQL thread has failed and is not running. Stays true after a change of source clears the error. */
