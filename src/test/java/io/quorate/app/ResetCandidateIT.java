@@ -39,4 +39,43 @@ class ResetCandidateIT {
                             .isEmpty());
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void theCandidateReturnsToItsPrimaryWithAnOldErrantTransaction(ServerDistribution version) {
+        try (FailoverFixture cluster = FailoverFixture.start(
+                version,
+                builder -> builder.behindStallableLinks().replicas(1),
+                Map.of("ReplicationUser", "repl", "ReplicationPassword", "repl"))) {
+            SandboxServer candidate = cluster.servers().replicas().get(0);
+            cluster.load().stop();
+            cluster.servers().awaitCaughtUp(Duration.ofSeconds(30));
+            candidate.execute(
+                    version == ServerDistribution.MARIADB_11_4
+                            ? "SET GLOBAL gtid_strict_mode = OFF"
+                            : "SET GLOBAL super_read_only = OFF",
+                    "CREATE DATABASE errant");
+            FailoverFixture.awaitThat("the errant transaction is known")
+                    .until(() -> cluster.member(candidate)
+                            .instance()
+                            .orElseThrow()
+                            .gtid()
+                            .hasErrant());
+            candidate.link().orElseThrow().cutBefore("SET GLOBAL read_only = 0");
+            cluster.primary().kill();
+            assertThat(cluster.awaitRecovery(1).successor()).isEmpty();
+
+            cluster.primary().start();
+            cluster.primary().execute("SET GLOBAL read_only = 0", "CREATE DATABASE first", "CREATE DATABASE second");
+            candidate.link().orElseThrow().restore();
+
+            FailoverFixture.awaitThat("the candidate replicates")
+                    .until(() ->
+                            candidate.queryOne("SHOW DATABASES LIKE 'second'").isPresent());
+            assertThat(candidate.queryOne("SHOW DATABASES LIKE 'first'")).isPresent();
+            assertThat(candidate.queryOne("SHOW DATABASES LIKE 'errant'")).isPresent();
+            assertThat(cluster.writableServers()).containsExactly(cluster.primary());
+        }
+    }
 }

@@ -12,6 +12,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A failover is interrupted after it has begun to promote its candidate. */
@@ -226,29 +228,46 @@ class LeftoverCandidatesTest {
         });
     }
 
-    @Test
-    void aResetCandidateThatCannotRejoinIsReportedAsLeftBehind() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aResetCandidateReturnsWithItsErrantTransactionsUnlessOneIsNew(Flavor flavor, boolean hasNewOne) {
+        RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2");
+            sim.servers().forEach(server -> server.setGtidStrictMode(false));
             script.start();
             sim.faults().writeErrantTransaction("db2");
+            script.commit("db1");
             sim.sleep(SEVERAL_PROBES);
             sim.faults()
                     .beforeStatement(
                             on("db2", Kind.RESET_REPLICATION),
-                            () -> sim.faults().beginOutage("db2", Outage.HANG));
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().beginOutage("db2", Outage.ISOLATE)));
             sim.faults().kill("db1");
             assertThat(sim.awaitRecovery().successor()).isEmpty();
+            assertThat(sim.server("db2").source()).isEmpty();
+            if (hasNewOne) {
+                sim.faults().writeErrantTransaction("db2");
+            }
 
+            script.crashLeader();
             sim.faults().restart("db1", /* isWritable= */ true, 0);
+            Write write = script.commit("db1");
             sim.faults().endOutage("db2");
             sim.sleep(SEVERAL_PROBES);
 
-            assertThat(sim.server("db2").source()).isEmpty();
-            assertThat(sim.state().recoveries().serverStatuses().of(sim.key("db2")))
-                    .hasValueSatisfying(
-                            status -> assertThat(status.isLeftBehind()).isTrue());
+            assertThat(sim.server("db2").hasRowOf(write)).isEqualTo(!hasNewOne);
+            assertThat(sim.state()
+                            .recoveries()
+                            .serverStatuses()
+                            .of(sim.key("db2"))
+                            .filter(ServerStatus::isLeftBehind)
+                            .isPresent())
+                    .isEqualTo(hasNewOne);
+            assertThat(sim.state().clusterIntents().unfinishedServers()).isEmpty();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.model.intent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -8,6 +9,7 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.GtidSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.NavigableSet;
@@ -63,8 +65,15 @@ public record ServerIntent(
         }
     }
 
-    /** @param serverId as in {@link ServerIdentity#id} */
-    public record Previous(String serverId, boolean isSemiSyncSource, Optional<SemiSyncSettings> semiSync) {}
+    /**
+     * @param serverId as in {@link ServerIdentity#id}
+     * @param errantGtids in the server's own notation; empty if it had none, or if that was unknown
+     */
+    public record Previous(
+            String serverId,
+            boolean isSemiSyncSource,
+            Optional<SemiSyncSettings> semiSync,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> errantGtids) {}
 
     public ServerIntent {
         interimSources = Collections.unmodifiableSortedSet(new TreeSet<>(interimSources));
@@ -76,7 +85,8 @@ public record ServerIntent(
         Previous previous = new Previous(
                 ServerIdentity.of(server).id(),
                 server.semiSync().sourceEnabled(),
-                Optional.of(server.semiSync()).filter(SemiSync::isAvailable).map(SemiSyncSettings::of));
+                Optional.of(server.semiSync()).filter(SemiSync::isAvailable).map(SemiSyncSettings::of),
+                server.gtid().errant().filter(errant -> !errant.isEmpty()).map(GtidSet::toLine));
         return new ServerIntent(
                 recoveryUid,
                 kind,

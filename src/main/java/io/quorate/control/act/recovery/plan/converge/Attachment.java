@@ -15,6 +15,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.ServerIntent;
@@ -119,9 +120,12 @@ final class Attachment {
             return new NeedsOperator(
                     "its replication was reset, and without GTIDs its position on " + wanted + " is not known");
         }
-        if (!entry.isRollback()
-                || !hasTakenNoWrites()
-                || input.others().probe(wanted).isPresent()) {
+        // A rejoin would refuse a server that has only the errant transactions with which it replicated before.
+        boolean keepsErrant = entry.isRollback() && input.isWritable(wanted) && hasOnlyOldErrantTransactions();
+        if (!keepsErrant
+                && (!entry.isRollback()
+                        || !hasTakenNoWrites()
+                        || input.others().probe(wanted).isPresent())) {
             return rejoin();
         }
         Optional<Step> account = hasAccount(server) ? Optional.empty() : accountStep(channel.get());
@@ -133,7 +137,8 @@ final class Attachment {
             steps.add(new Step.StopReplication(key, channel.get().name(), Step.Threads.BOTH));
         }
         account.ifPresent(steps::add);
-        steps.addAll(changeSource(channel.get()));
+        // MariaDB's binlog position may be an errant GTID, and the reset has kept its position as a replica.
+        steps.addAll(keepsErrant ? List.of(sourceStep(channel.get())) : changeSource(channel.get()));
         return new ThreadStart(input).after(steps, channel.get().name(), wanted);
     }
 
@@ -156,6 +161,25 @@ final class Attachment {
                         .isPresent();
     }
 
+    private boolean hasOnlyOldErrantTransactions() {
+        GtidSet errant = entry.previous()
+                .flatMap(ServerIntent.Previous::errantGtids)
+                .map(GtidSet::parse)
+                .orElse(null);
+        GtidSet executed = server.gtid().executed().orElse(null);
+        GtidSet ofSource = input.others()
+                .probe(wanted)
+                .flatMap(source -> source.gtid().executed())
+                .orElse(null);
+        if (errant == null
+                || executed == null
+                || ofSource == null
+                || server.semiSync().waitingCommits() > 0) {
+            return false;
+        }
+        return UnreplicatedTransactions.of(executed, ofSource.union(errant)).isEmpty();
+    }
+
     private Optional<ServerIntent.Channel> gtidChannel() {
         Positioning ofMySql =
                 server.gtid().supportsOracleGtid() ? Positioning.ORACLE_GTID : Positioning.FILE_AND_POSITION;
@@ -169,10 +193,14 @@ final class Attachment {
     }
 
     private List<Step> changeSource(ServerIntent.Channel channel) {
-        Step change = Step.ChangeSource.byGtid(key, channel.name(), wanted, channel.positioning());
+        Step change = sourceStep(channel);
         return channel.positioning() == Positioning.MARIADB_GTID
                 ? List.of(new BinlogStep.SetSlavePosFromBinlog(key), change)
                 : List.of(change);
+    }
+
+    private Step sourceStep(ServerIntent.Channel channel) {
+        return Step.ChangeSource.byGtid(key, channel.name(), wanted, channel.positioning());
     }
 
     private Optional<Step> accountStep(ServerIntent.Channel channel) {
