@@ -178,7 +178,10 @@ final class RecoveryCheck {
                 && replicas.stream()
                         .filter(SimServer::isUp)
                         .map(SimServer::instance)
-                        .anyMatch(replica -> replica.semiSync().replicaEnabled()
+                        .anyMatch(replica -> (replica.semiSync().replicaEnabled()
+                                        || LosslessChecks.recordOf(sim, failure.server.key())
+                                                .servers()
+                                                .contains(replica.key()))
                                 && sim.clock().nanoTime() - replica.uptime().toNanos() > primaryProbedAtNanos);
     }
 
