@@ -64,7 +64,8 @@ final class InstallationFinder {
         if (!Files.exists(archive)) {
             throw new DistributionUnavailable(
                     distribution,
-                    archive + " is missing; run `mvn package` to download it, or set -Dquorate.servers=DIRECTORY");
+                    archive
+                            + " is missing; run `mvn -DskipTests verify` to download it, or set -Dquorate.servers=DIRECTORY");
         }
         try {
             FolderLock.withLock(baseFolder, () -> {
