@@ -137,12 +137,17 @@ final class PromotionChecks implements SimRaft.Listener {
         }
     }
 
-    /** An operator has started the replica, and the primary came back once the candidate's replication had been reset. */
-    private boolean hasFetchedFromReturnedPrimary(SimServer replica, SimServer failedPrimary, RecoveryRecord recovery) {
+    /**
+     * An operator has started the replica, and it could reach the primary. That server came back once the candidate's replication had
+     * been reset, or was only out of Quorate's reach and kept taking writes.
+     */
+    private boolean hasFetchedFromOldPrimary(SimServer replica, SimServer failedPrimary, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
         return faults.wasStartedDuring(replica, recovery)
                 && faults.outages(failedPrimary).stream()
-                        .anyMatch(period -> !period.isOngoing() && period.endNanos > firstRecoveryStartNanos(recovery));
+                        .anyMatch(period -> period.isOngoing()
+                                ? !period.outage.affectsReplicas()
+                                : period.endNanos > firstRecoveryStartNanos(recovery));
     }
 
     private boolean isLossAllowedIfReported(
@@ -160,7 +165,7 @@ final class PromotionChecks implements SimRaft.Listener {
                 && DesignatedSuccessor.of(recovery).isPresent();
         return serverWithCommit.isApplierBroken()
                 || isOperatorsChoice
-                || hasFetchedFromReturnedPrimary(serverWithCommit, failedPrimary, recovery)
+                || hasFetchedFromOldPrimary(serverWithCommit, failedPrimary, recovery)
                 || channel.filter(stopped -> stopped.wouldPurgeRelayLogs()
                                 && !stopped.isOnlySqlThreadStopped()
                                 && !stopped.isSqlThreadUpToDate())
