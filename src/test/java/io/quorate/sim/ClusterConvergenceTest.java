@@ -109,6 +109,34 @@ class ClusterConvergenceTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, RESET_REPLICATION",
+        "MYSQL, MAKE_WRITABLE",
+        "MARIADB, RESET_REPLICATION",
+        "MARIADB, MAKE_WRITABLE"
+    })
+    void aRollbackKeepsTheStartOfACandidatesSqlThread(Flavor flavor, Kind failedStatement) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            script.start();
+            sim.faults().stopReplica("db2", ReplicationThreads.SQL);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> {
+                sim.faults().startReplica("db2");
+                return true;
+            });
+            sim.faults().onStatement(on("db2", failedStatement), StatementOutcome.FAIL);
+            sim.faults().kill("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
     @Test
     void aResetCandidateIsAttachedHoweverLateItReturns() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

@@ -86,7 +86,13 @@ record ThreadStart(ConvergenceInput input) {
         if (entry.isStartedByHand(input.server())) {
             return ServerIntent.Threads.BOTH;
         }
-        if (!entry.isOfFailover() || isPreviousSource(source)) {
+        if (!entry.isOfFailover()) {
+            return entry.threads();
+        }
+        // The failover has started its candidate's SQL thread, so a start by hand would have left no trace.
+        if (isPreviousSource(source)
+                && !(entry.role() == ServerIntent.Role.CANDIDATE
+                        && entry.threads().io())) {
             return entry.threads();
         }
         return entry.threads().io() ? ServerIntent.Threads.BOTH : ServerIntent.Threads.NONE;
