@@ -108,7 +108,6 @@ final class Attachment {
                         : List.of());
     }
 
-    /** A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. */
     private NextAction attachCandidate() {
         if (!entry.isRollback()
                 && !hasTakenNoWrites()
@@ -122,10 +121,7 @@ final class Attachment {
         }
         // A rejoin would refuse a server that has only the errant transactions with which it replicated before.
         boolean keepsErrant = entry.isRollback() && input.isWritable(wanted) && hasOnlyOldErrantTransactions();
-        if (!keepsErrant
-                && (!entry.isRollback()
-                        || !hasTakenNoWrites()
-                        || input.others().probe(wanted).isPresent())) {
+        if (!keepsErrant && !returnsToDeadPrimary()) {
             return rejoin();
         }
         Optional<Step> account = hasAccount(server) ? Optional.empty() : accountStep(channel.get());
@@ -140,6 +136,13 @@ final class Attachment {
         // MariaDB's binlog position may be an errant GTID, and the reset has kept its position as a replica.
         steps.addAll(keepsErrant ? List.of(sourceStep(channel.get())) : changeSource(channel.get()));
         return new ThreadStart(input).after(steps, channel.get().name(), wanted);
+    }
+
+    /** A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. */
+    private boolean returnsToDeadPrimary() {
+        return entry.isRollback()
+                && hasTakenNoWrites()
+                && input.others().probe(wanted).isEmpty();
     }
 
     private NextAction rejoin() {
