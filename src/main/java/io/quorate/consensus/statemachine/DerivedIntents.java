@@ -13,6 +13,7 @@ import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
 import io.quorate.model.intent.ServerIntent.Threads;
+import io.quorate.model.intent.WritesIntent;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.Optional;
 
 /**
  * Derives a {@link ClusterIntent} from recovery records, statuses and tags, which is all that a log format before 7
- * stores. They also cover a replica that a recovery could not read.
+ * stores. They also cover a replica that a recovery could not read, and in every format they hold the {@link WritesIntent}.
  */
 public final class DerivedIntents {
 
@@ -43,6 +44,18 @@ public final class DerivedIntents {
                                 .map(source -> ofAttachedTarget(history, key, source)))
                         .map(entry -> ClusterIntent.empty(entry.wantedSource().orElse(key), entry.recoveryUid())
                                 .with(key, entry)));
+    }
+
+    /** Empty unless a recovery has set the server read-only as its primary. It knows only the recoveries that have ended. */
+    public static Optional<WritesIntent> writesOf(ReplicatedState state, ServerStatuses statuses, InstanceKey key) {
+        RecoveryHistory history = state.recoveries();
+        return Optional.ofNullable(state.metadata().tags().get(key))
+                .flatMap(PendingUndo::inTags)
+                .filter(tag -> history.byUidOrNumber(Long.toString(tag.recoveryId()))
+                        .map(recovery -> recovery.failure().key().equals(key))
+                        .orElse(true))
+                .map(tag -> WritesIntent.of(
+                        key, tag, history.endedAttemptsSince(key, tag.recoveryId()), statuses.findByPrimary(key)));
     }
 
     /** The intent of an interrupted recovery, before any promotion. */

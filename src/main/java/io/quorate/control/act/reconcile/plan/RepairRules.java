@@ -94,7 +94,7 @@ public final class RepairRules {
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case CONVERGE -> ConvergenceRule.nextRepair(facts);
-            case UNDO -> UndoRules.nextRepair(facts);
+            case UNDO -> PrimaryWritesRule.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

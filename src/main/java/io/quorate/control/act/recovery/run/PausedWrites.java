@@ -1,30 +1,34 @@
 package io.quorate.control.act.recovery.run;
 
 import io.quorate.base.concurrent.Deadline;
+import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.WriteRequirements;
-import io.quorate.control.act.recovery.plan.adjustment.ReadOnlyUndo;
+import io.quorate.control.act.recovery.plan.converge.NextAction;
+import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.WritesIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * The writes that a failover or takeover has stopped on its primary. Every rollback restores them here. If that fails,
- * the primary gets a {@link PendingUndo}, and the reconciler continues.
+ * its tag records a {@link WritesIntent}, and the reconciler continues.
  */
 public record PausedWrites(RecoveryContext context) {
 
@@ -92,10 +96,9 @@ public record PausedWrites(RecoveryContext context) {
      * @return empty if the primary has no tag, is fenced or is writable
      */
     public Optional<Result> restoreIfTagged(Topology knownTopology, Collection<InstanceKey> possibleWriters) {
-        ReadOnlyUndo planner = readOnlyUndo()
-                .map(undo -> undo.withFurtherCandidates(possibleWriters))
+        WritesIntent intent = intent().map(derived -> derived.withPossibleWriters(possibleWriters))
                 .orElse(null);
-        if (planner == null || history().serverStatuses().isFenced(primary())) {
+        if (intent == null || history().serverStatuses().isFenced(primary())) {
             return Optional.empty();
         }
         Topology servers = context.probes()
@@ -103,7 +106,8 @@ public record PausedWrites(RecoveryContext context) {
                         context.probes()
                                 .refresh(
                                         knownTopology,
-                                        planner.scope(knownTopology).serversToProbe(),
+                                        PrimaryWrites.scope(intent, knownTopology)
+                                                .serversToProbe(),
                                         PROBE_TIMEOUT),
                         primary());
         PlanContext planContext = planContext(servers);
@@ -114,22 +118,33 @@ public record PausedWrites(RecoveryContext context) {
                 .isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(planner.plan(planContext)
+        return Optional.of(new PrimaryWrites(intent, planContext)
+                .planReopening()
                 .fold(
-                        ready -> restore(ready.plan(), planner.requirements(servers), context.guard(), Duration.ZERO),
-                        refusal -> left(" was not made writable again: " + refusal.reason() + ". "
-                                + ReadOnlyUndo.describeWait(primary()))));
+                        ready -> restore(
+                                ready.plan(),
+                                PrimaryWrites.requirements(intent, servers),
+                                context.guard(),
+                                Duration.ZERO),
+                        refusal -> left(" was not made writable again: " + refusal.reason() + ". " + describeWait())));
     }
 
-    /** Why a failover that has ended may not be completed now. No claim has protected its servers meanwhile. */
-    public Optional<String> obstacleToCompletion(Topology knownTopology, InstanceKey candidate) {
-        return readOnlyUndo()
-                .map(undo -> undo.checkCompletion(
-                                candidate,
-                                planContext(context.probes()
-                                        .refreshWith(knownTopology, undo.namedServers(), PROBE_TIMEOUT)))
-                        .map(Refusal::reason))
-                .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
+    /**
+     * Why a failover or takeover that has ended may not be resumed now. No claim has protected its servers meanwhile.
+     *
+     * @param probe probes at least the given servers
+     */
+    public Optional<String> obstacleToResumption(Function<List<InstanceKey>, Topology> probe) {
+        WritesIntent intent = intent().orElse(null);
+        if (intent == null) {
+            return Optional.of("the tag " + PendingUndo.TAG + " has been removed");
+        }
+        NextAction action = new PrimaryWrites(intent, planContext(probe.apply(intent.servers()))).next();
+        if (action instanceof NextAction.Resume) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                action instanceof NextAction.Wait wait ? wait.reason() : primary() + " can become writable again");
     }
 
     private PlanContext planContext(Topology servers) {
@@ -158,7 +173,13 @@ public record PausedWrites(RecoveryContext context) {
             commit(primary(), context.firstAttemptAt(), /* needsSemiSync= */ false)
                     .ifPresent(context::record);
         }
-        return ReadOnlyUndo.describeWait(primary());
+        return describeWait();
+    }
+
+    private String describeWait() {
+        return "Quorate keeps checking for " + PendingUndo.TIME_LIMIT.toMinutes() + " minutes, and restores writes once"
+                + " the servers' answers show that to be safe. To choose the primary yourself, run set-read-only on "
+                + primary() + " to end these checks, compare the servers, and run set-writeable on one of them";
     }
 
     /** The old primary's committed tag, which an earlier recovery may have set. */
@@ -188,15 +209,9 @@ public record PausedWrites(RecoveryContext context) {
         }
     }
 
-    /** The planner for the old primary's tag. It knows only the candidates of the recoveries that have ended. */
-    public Optional<ReadOnlyUndo> readOnlyUndo() {
-        RecoveryHistory history = history();
-        return ofPrimary()
-                .map(undo -> ReadOnlyUndo.of(
-                        primary(),
-                        undo,
-                        history.endedAttemptsSince(primary(), undo.recoveryId()),
-                        history.serverStatuses().findByPrimary(primary())));
+    private Optional<WritesIntent> intent() {
+        ReplicatedState state = context.services().log().state();
+        return DerivedIntents.writesOf(state, state.recoveries().serverStatuses(), primary());
     }
 
     private InstanceKey primary() {

@@ -5,9 +5,10 @@ import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
 import java.util.List;
 
-/** What {@link Convergence} decides for one server. */
+/** What {@link Convergence} decides for one server, or {@link PrimaryWrites} for a cluster without a writable primary. */
 public sealed interface NextAction {
 
     /** The server is as intended. */
@@ -40,4 +41,7 @@ public sealed interface NextAction {
 
     /** The server has no source and may have taken writes, so it needs the checks of the {@code rejoin} operation. */
     record RejoinBelow(InstanceKey source) implements NextAction {}
+
+    /** The recovery has ended undecided, and the probes now show whether to complete it or to roll it back. */
+    record Resume(RecoveryRecord recovery) implements NextAction {}
 }

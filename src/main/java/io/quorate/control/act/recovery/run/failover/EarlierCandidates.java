@@ -60,12 +60,16 @@ final class EarlierCandidates {
 
     /** Why this recovery must not complete a failover that has ended. Empty for any other recovery. */
     Optional<String> obstacleAfterEnd() {
-        return context.request()
-                .inheritedIntent()
-                .filter(recorded -> hasPredecessorEnded())
-                .flatMap(RecoveryIntent::successor)
-                .flatMap(candidate ->
-                        new PausedWrites(context).obstacleToCompletion(state.failure.topology(), candidate));
+        if (!hasPredecessorEnded()
+                || context.request()
+                        .inheritedIntent()
+                        .flatMap(RecoveryIntent::successor)
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return new PausedWrites(context)
+                .obstacleToResumption(servers ->
+                        context.probes().refreshWith(state.failure.topology(), servers, REPLICA_PROBE_TIMEOUT));
     }
 
     private boolean hasPredecessorEnded() {

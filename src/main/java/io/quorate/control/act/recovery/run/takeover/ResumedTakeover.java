@@ -5,8 +5,6 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
@@ -24,7 +22,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
@@ -106,7 +103,9 @@ public final class ResumedTakeover implements Procedure {
 
     @Override
     public ProcedureResult run() {
-        Optional<String> obstacle = interruptedRecord.isRunning() ? Optional.empty() : obstacleAfterEnd();
+        Optional<String> obstacle = interruptedRecord.isRunning()
+                ? Optional.empty()
+                : new PausedWrites(context).obstacleToResumption(servers -> preflight.probe(serversToProbe()));
         if (obstacle.isPresent()) {
             return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
         }
@@ -154,17 +153,6 @@ public final class ResumedTakeover implements Procedure {
     /** Whether this node holds its lease and is not shutting down. */
     static boolean mayContinue(RecoveryContext context) {
         return context.lease().rejectionReason().isEmpty() && !context.mustStop();
-    }
-
-    /** No claim has protected the servers since the takeover ended, so anything may have happened to them. */
-    private Optional<String> obstacleAfterEnd() {
-        Topology servers = preflight.probe(serversToProbe());
-        PlanContext planContext =
-                new PlanContext(servers, policy.operations(), context.tasks().instant());
-        return new PausedWrites(context)
-                .readOnlyUndo()
-                .map(undo -> undo.checkResumption(target(), planContext).map(Refusal::reason))
-                .orElse(Optional.of("the tag " + PendingUndo.TAG + " has been removed"));
     }
 
     private InstanceKey target() {

@@ -1,0 +1,82 @@
+package io.quorate.model.intent;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.model.ServerStatus;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The intent that a primary is writable again, after a failover or takeover has set it read-only without replacing it. Its
+ * stored form is the primary's tag, because operators cancel it by removing that tag, and older nodes act on the tag.
+ *
+ * @param attempts the ended failovers and takeovers of the primary since it was set read-only, oldest first
+ * @param possibleWriters the candidates that may have been made writable
+ */
+public record WritesIntent(
+        InstanceKey primary, PendingUndo tag, List<RecoveryRecord> attempts, List<InstanceKey> possibleWriters) {
+
+    /**
+     * @param statuses the server statuses that name the primary. A recovery's record names only its last candidate, and
+     *     the earlier ones are fenced if they may be writable
+     */
+    public static WritesIntent of(
+            InstanceKey primary, PendingUndo tag, List<RecoveryRecord> attempts, Stream<ServerStatus> statuses) {
+        Stream<InstanceKey> lastCandidates = attempts.stream().flatMap(attempt -> candidateOf(attempt).stream());
+        Stream<InstanceKey> fencedCandidates = statuses.filter(status ->
+                        status.role() == ServerStatus.Role.CANDIDATE && status.recoveryId() >= tag.recoveryId())
+                .map(ServerStatus::key);
+        return new WritesIntent(
+                primary,
+                tag,
+                attempts,
+                Stream.concat(lastCandidates, fencedCandidates).distinct().toList());
+    }
+
+    public WritesIntent withPossibleWriters(Collection<InstanceKey> added) {
+        return new WritesIntent(
+                primary,
+                tag,
+                attempts,
+                Stream.concat(possibleWriters.stream(), added.stream())
+                        .distinct()
+                        .toList());
+    }
+
+    /** The attempts that had chosen a candidate. */
+    public List<RecoveryRecord> promotions() {
+        return attempts.stream()
+                .filter(attempt -> candidateOf(attempt).isPresent())
+                .toList();
+    }
+
+    public List<InstanceKey> takeoverTargets() {
+        return attempts.stream()
+                .filter(RecoveryRecord::isPlanned)
+                .flatMap(takeover -> candidateOf(takeover).stream())
+                .toList();
+    }
+
+    /** Whether a candidate may have become writable before its source was removed, as in a takeover. */
+    public boolean mayWriteWithSource() {
+        return attempts.stream().anyMatch(attempt -> attempt.kind() != RecoveryKind.PRIMARY);
+    }
+
+    /** Includes the former replicas: one that an operator has promoted is no longer in the primary's topology. */
+    public List<InstanceKey> servers() {
+        Stream<InstanceKey> formerReplicas =
+                attempts.stream().flatMap(attempt -> attempt.failure().replicas().stream());
+        return Stream.concat(Stream.concat(Stream.of(primary), possibleWriters.stream()), formerReplicas)
+                .distinct()
+                .toList();
+    }
+
+    private static Optional<InstanceKey> candidateOf(RecoveryRecord attempt) {
+        return attempt.intent().flatMap(RecoveryIntent::successor);
+    }
+}
