@@ -10,11 +10,15 @@ import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A former primary returns after a failover. */
@@ -73,6 +77,33 @@ class RejoinTest {
                         .isFalse();
             }
             cluster.assertReplicasFollowSuccessor(recovery, "primary", "replica1", "replica2", "replica3");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aRejoinThatEndsBeforeTheStartOfALostReplicaIsFinished(Flavor flavor, boolean leaderDies) {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, flavor, "best", "other", "lost");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.start();
+            cluster.awaitMoreRows(1);
+            cluster.stopLoad();
+            sim.faults().kill("lost");
+            sim.faults().kill("primary");
+            SimServer successor = cluster.successorOf(cluster.awaitRecovery());
+            Predicate<Statement> start = statement -> statement.kind() == Statement.Kind.START_REPLICATION
+                    && statement.server().name().equals("lost");
+            if (leaderDies) {
+                sim.faults().beforeStatement(start, () -> sim.faults().crashLeader(Duration.ofSeconds(5)));
+            }
+            sim.faults().onStatement(start, leaderDies ? StatementOutcome.LOSE_REQUEST : StatementOutcome.FAIL);
+
+            sim.faults().endOutage("lost");
+
+            assertThat(sim.waitUntil(sim.server("lost")::isReplicating, Duration.ofMinutes(2)))
+                    .isTrue();
+            assertThat(sim.server("lost").source()).contains(successor.key());
         });
     }
 }

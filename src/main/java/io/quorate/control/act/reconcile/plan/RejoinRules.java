@@ -11,6 +11,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
@@ -145,14 +146,17 @@ final class RejoinRules {
 
     /**
      * Whether the server is still as the recovery left it: an old primary is read-only, and a lost replica still has
-     * the failed primary as its source.
+     * the failed primary as its source. A replica that is stopped below the current primary counts too: an interrupted rejoin
+     * leaves it so, whereas an operator who moves a replica also starts it.
      */
     private static boolean isUnchangedSinceRecovery(ServerStatus status, InstanceKey failedPrimary, Instance server) {
         return status.failed().equals(status.key())
                 ? server.isReadOnly()
                 : server.channel()
-                        .map(channel -> channel.source().reattached())
-                        .filter(failedPrimary::equals)
+                        .filter(channel -> channel.source().reattached().equals(failedPrimary)
+                                || (channel.source().equals(status.primary())
+                                        && channel.ioThread() == ThreadState.STOPPED
+                                        && channel.sqlThread() == ThreadState.STOPPED))
                         .isPresent();
     }
 
