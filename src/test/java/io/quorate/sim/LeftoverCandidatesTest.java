@@ -20,6 +20,7 @@ import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,60 @@ class LeftoverCandidatesTest {
             sim.awaitRecovery();
 
             script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void anInterruptedRollbackLosesNoCommitOfTheReturnedPrimary(Flavor flavor, boolean failsAgain) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            sim.server("db3").setConnectRetry(Duration.ofMillis(100));
+            script.start();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            sim.faults().beforeStatement(on("db2", Kind.CHANGE_CHANNEL), script::crashLeader);
+            sim.faults().kill("db1");
+            sim.await("the leader's death", () -> sim.leader().isEmpty());
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+            Write write = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            assertThat(sim.leader()).isEmpty();
+
+            if (failsAgain) {
+                sim.faults().kill("db1");
+            }
+
+            sim.sleep(SEVERAL_PROBES);
+            script.awaitCluster(failsAgain ? "db2" : "db1", failsAgain ? "db3" : "db2");
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRollbackReleasesTheCommitsThatItsCandidateHasFetchedElsewhere(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            script.start();
+            sim.network().cut("db1", "db2");
+            List<Write> writes = List.of(
+                    sim.network().addClient("first").write(sim.server("db1")),
+                    sim.network().addClient("second").write(sim.server("db1")));
+            sim.await("the rows on db3", () -> writes.stream().allMatch(sim.server("db3")::hasRowOf));
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(2), values -> true);
+            sim.faults().beginOutage("db1", Outage.HANG);
+            sim.await("the rows on db2", () -> writes.stream().allMatch(sim.server("db2")::hasRowOf));
+
+            sim.network().heal("db1", "db2");
+            sim.faults().endOutage("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.await("the commits", () -> writes.stream().allMatch(Write::isAcknowledged));
         });
     }
 

@@ -17,8 +17,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.ClusterIntent;
@@ -111,11 +113,52 @@ final class EarlierCandidates {
             fence(key, "it" + loss);
             return Optional.empty();
         }
+        if (restartLoss.isEmpty() && missing.isEmpty() && mustChooseAgain(promotion, server)) {
+            context.record(key + " has taken no writes, and replicas have gone back to " + state.failure.failed()
+                    + "; choosing again");
+            state.progress.addParticipant(key);
+            state.hasAbandonedPromotion = true;
+            return Optional.empty();
+        }
         ChosenCandidate candidate = keep(server);
         candidate.restartLoss = restartLoss;
         candidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
         restartLoss.ifPresent(context::record);
         return Optional.of(candidate);
+    }
+
+    /**
+     * Whether a frozen replica has been started again, as by an interrupted rollback, while the candidate can still go back.
+     * That replica may acknowledge commits of the old primary, which a candidate without a source cannot get.
+     */
+    private boolean mustChooseAgain(InterruptedPromotion promotion, Instance candidate) {
+        InstanceKey failed = state.failure.failed();
+        if (context.request().primaryMayBeRunning()
+                || context.request().kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
+                || !intent.current().primary().equals(failed)
+                || !candidate.isReadOnly()
+                || candidate.semiSync().waitingCommits() > 0
+                || !holdsOnlyRequired(candidate.gtid().executed())
+                || isFenced(candidate.key())) {
+            return false;
+        }
+        List<InstanceKey> frozen =
+                context.request().inheritedIntent().orElseThrow().stoppedReplicas();
+        return !promotion.isNeededForReplicas()
+                && probeOthers(candidate.key()).stream()
+                        .filter(replica -> frozen.contains(replica.key()))
+                        .flatMap(replica -> replica.channel().stream())
+                        .anyMatch(channel ->
+                                channel.source().equals(failed) && channel.ioThread() != ThreadState.STOPPED);
+    }
+
+    /** Whether a candidate with these transactions is known to have taken no writes. */
+    private boolean holdsOnlyRequired(Optional<GtidSet> executed) {
+        return intent.earlier()
+                .required()
+                .flatMap(required -> executed.map(gtids -> UnreplicatedTransactions.of(gtids, required.set())))
+                .filter(GtidSet::isEmpty)
+                .isPresent();
     }
 
     /** The interrupted attempt may have been rolling back. Its candidate has no source, and cannot get the primary's new commits. */
@@ -267,13 +310,7 @@ final class EarlierCandidates {
         }
         state.progress.addParticipant(candidate);
         state.hasAbandonedPromotion = true;
-        boolean hasTakenNoWrites = intent.earlier()
-                .required()
-                .flatMap(required ->
-                        promoted.executedGtids.map(executed -> UnreplicatedTransactions.of(executed, required.set())))
-                .filter(GtidSet::isEmpty)
-                .isPresent();
-        if (!hasTakenNoWrites
+        if (!holdsOnlyRequired(promoted.executedGtids)
                 || promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.PROMOTED) {
             throw new FailoverAborted(
                     Undo.REPLICAS_ONLY,

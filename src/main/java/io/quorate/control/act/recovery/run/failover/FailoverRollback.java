@@ -86,6 +86,9 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             // Report no changed servers, so that this recovery blocks the next recovery only briefly.
             state.progress.clearParticipants();
         }
+        if (result.isComplete() && !isReplaced && state.fencedCandidates.isEmpty()) {
+            return result.interruption().or(() -> new SkippedAcknowledgements(context, state).releaseCommits());
+        }
         return result.interruption();
     }
 }
