@@ -535,6 +535,12 @@ public final class Faults {
         return Math.max(lastFaultChangeNanos, lastNodeFaultEnd);
     }
 
+    /** Whether a fault has ended the server's process, or a job's hook has done so after its promotion. */
+    boolean hasRestartedUnexpectedly(SimServer server) {
+        return outages(server).stream().anyMatch(period -> period.outage.needsRestart())
+                || server.restartBehavior().wasRestartedAsPrimary();
+    }
+
     /** Whether an administrator stopped the replica, or broke its SQL thread with an errant transaction. */
     boolean wasStopped(SimServer server) {
         return stoppedReplicas.contains(server) || (errantServers.contains(server) && server.isApplierBroken());

@@ -215,8 +215,7 @@ final class FinalStateChecks {
                         && status(server)
                                 .filter(state -> state != ServerStatus.State.REJOINED)
                                 .isEmpty())
-                .flatMap(server -> simulation.faults().outages(server).stream())
-                .anyMatch(period -> period.outage.needsRestart());
+                .anyMatch(simulation.faults()::hasRestartedUnexpectedly);
     }
 
     /** A replica that had no fault must still replicate, unless a recovery reported it or its source is down. */

@@ -7,7 +7,9 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.util.HashSet;
@@ -124,6 +126,19 @@ final class LosslessChecks implements SimRaft.Listener {
                 && cluster.servers().stream().noneMatch(server -> server.hasRowOf(write));
     }
 
+    /** Nothing is lost yet: the old primary stays read-only, and the failover is completed when its candidate returns. */
+    private boolean awaitsCandidate(Write write, SimServer oldPrimary) {
+        return oldPrimary.isReadOnly()
+                && sim.tags(oldPrimary.name()).containsKey(PendingUndo.TAG)
+                && write.server().hasRowOf(write)
+                && sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(write.server().key())
+                        .filter(status -> status.isFenced() && status.role() == ServerStatus.Role.CANDIDATE)
+                        .isPresent();
+    }
+
     /** Must be called while no recovery is running. */
     void check() {
         List<Write> writes = sim.network().writes().stream()
@@ -146,6 +161,7 @@ final class LosslessChecks implements SimRaft.Listener {
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
                     && !isToleratedAndReported(write)
+                    && !awaitsCandidate(write, primary.get())
                     && !hasLostOnlyCopy(write, primary.get())) {
                 throw new InvariantViolation(
                         Invariant.LOSSLESS,

@@ -49,6 +49,7 @@ final class SimRaft {
     private SimLog leader;
     private long epoch;
     private long electionAt;
+    private long electedAt;
     private long leaseSuspendedUntil;
 
     /** The newest log format that all nodes support. */
@@ -90,6 +91,10 @@ final class SimRaft {
 
     int lastIndex() {
         return states.size() - 1;
+    }
+
+    long lastElectionNanos() {
+        return electedAt;
     }
 
     /** The latest elected node, unless it has been deposed or has crashed. */
@@ -175,6 +180,7 @@ final class SimRaft {
     private void elect(SimLog winner) {
         members.values().forEach(SimLog::commitRandomPrefixOfProposals);
         leader = winner;
+        electedAt = loop.now();
         epoch++;
         loop.trace().add("raft", winner.node() + " is the leader of epoch " + epoch);
         listeners.forEach(listener -> listener.elected(winner.node()));

@@ -11,6 +11,7 @@ import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
@@ -244,10 +245,26 @@ final class StatementChecks implements SimRaft.Listener {
                     && otherServer.isWritable()
                     && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly
+                    && !(simulation.raft().lastElectionNanos() >= graceStart
+                            && awaitsEarlierFence(otherServer, recovery))
                     && !isOperatorsWriter(otherServer)) {
                 fail(Invariant.SINGLE_WRITER, statement, "while " + otherServer.name() + " is reachable and writable");
             }
         }
+    }
+
+    /** For a new leader, such a server has only just returned. A failover does not wait for the primaries of earlier ones. */
+    private boolean awaitsEarlierFence(SimServer server, Optional<RecoveryRecord> recovery) {
+        return recovery.filter(running -> running.kind() == RecoveryKind.PRIMARY)
+                .flatMap(failover -> simulation
+                        .state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(status ->
+                                !status.failed().equals(failover.failure().key())))
+                .filter(status -> status.state() == ServerStatus.State.FENCE_PENDING)
+                .isPresent();
     }
 
     /** {@code set-writeable} is not checked, and only its next probe shows that a former primary has restarted. */

@@ -92,8 +92,7 @@ final class WholeCheck {
 
     /** A restarted primary is the operator's if the policy says so, or if opening it would give up another server's rows. */
     private boolean needsPersonToOpen(SimServer primary) {
-        boolean hasRestarted = faults.outages(primary).stream().anyMatch(period -> period.outage.needsRestart());
-        return hasRestarted
+        return faults.hasRestartedUnexpectedly(primary)
                 && (!checked.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
                         || faults.hasLostData(primary)
                         || cluster.findings()

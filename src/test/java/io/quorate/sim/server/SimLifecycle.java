@@ -20,6 +20,12 @@ public final class SimLifecycle implements ServerLifecycle.Writer {
         public boolean startsWritable;
         public Duration bufferPoolLoadTime = Duration.ZERO;
         private int restarts;
+        private boolean wasRestartedAsPrimary;
+
+        /** Whether a planned restart has hit the server after its promotion. A running hook cannot be recalled. */
+        public boolean wasRestartedAsPrimary() {
+            return wasRestartedAsPrimary;
+        }
 
         /** The number of planned restarts so far. */
         public int restarts() {
@@ -41,6 +47,7 @@ public final class SimLifecycle implements ServerLifecycle.Writer {
     private static void restartNow(SimServer server, Optional<String> version) {
         Behavior behavior = server.restartBehavior();
         behavior.restarts++;
+        behavior.wasRestartedAsPrimary |= server.source().isEmpty();
         server.trace("shuts down for a planned restart");
         server.kill();
         version.ifPresent(text -> server.view.setVersion(
