@@ -492,7 +492,8 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122})
+    @ValueSource(
+            longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222})
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
     }

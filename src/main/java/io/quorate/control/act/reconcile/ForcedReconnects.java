@@ -1,5 +1,6 @@
 package io.quorate.control.act.reconcile;
 
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -48,7 +49,7 @@ public final class ForcedReconnects {
 
     /**
      * Whether a reconnect may start. False while the replica has an unfinished reconnect, while a recovery of its
-     * source is running, and after the source has been replaced.
+     * source is running or has frozen the replica, and after the source has been replaced.
      */
     public boolean mayStart(InstanceKey replica, InstanceKey source, Purpose purpose) {
         return !isUnfinished(replica) && permission(replica, source, purpose) == ReplicaReconnect.Permission.GRANTED;
@@ -154,8 +155,18 @@ public final class ForcedReconnects {
                 .flatMap(entry -> state.recoveries().recovery(entry.recoveryUid()))
                 .filter(RecoveryRecord::isRunning)
                 .isPresent();
-        return mayBeMovedBack && ofSource == ReplicaReconnect.Permission.GRANTED
+        return ofSource == ReplicaReconnect.Permission.GRANTED && (mayBeMovedBack || isFrozen(state, replica, source))
                 ? ReplicaReconnect.Permission.DEFERRED
                 : ofSource;
+    }
+
+    /** A failover also freezes the replicas of a lost replica. They must not fetch more when that server returns. */
+    private static boolean isFrozen(ReplicatedState state, InstanceKey replica, InstanceKey source) {
+        return Claims.recoveryOn(state, replica)
+                .filter(recovery -> !recovery.isPlanned())
+                .flatMap(RecoveryRecord::intent)
+                .filter(intent -> intent.stoppedReplicas().contains(replica)
+                        && !intent.successor().equals(Optional.of(source)))
+                .isPresent();
     }
 }
