@@ -100,6 +100,44 @@ class LeftoverCandidatesTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aPrimaryThatWasFencedForASilentCandidateStaysThePrimaryUnlessThatHasWrites(Flavor flavor, boolean hasWrites) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            script.start();
+            sim.faults()
+                    .onStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            hasWrites ? StatementOutcome.LOSE_REPLY : StatementOutcome.LOSE_REQUEST);
+            sim.faults().kill("db1");
+            sim.await("the reset", () -> sim.server("db2").source().isEmpty());
+            sim.sleep(Duration.ofMillis(100));
+            if (hasWrites) {
+                Write write = script.commit("db2");
+                sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            }
+            sim.faults().kill("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.await(
+                    "the fence", () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")));
+
+            sim.faults().restart("db2", /* isWritable= */ false, hasWrites ? 1 : 0);
+
+            sim.sleep(SEVERAL_PROBES.multipliedBy(3));
+            if (hasWrites) {
+                assertThat(sim.server("db1").isWritable()).isFalse();
+            } else {
+                script.awaitCluster("db1", "db2", "db3");
+            }
+        });
+    }
+
     @Test
     void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

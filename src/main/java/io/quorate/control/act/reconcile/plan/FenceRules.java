@@ -1,9 +1,11 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
@@ -11,10 +13,13 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps fenced servers and {@linkplain FormerPrimaries former primaries} read-only. Also notices when a former primary
@@ -102,7 +107,7 @@ public final class FenceRules {
         if (status.state() == State.REPLACING) {
             return resolveUnfinishedFailover(server);
         }
-        if (wasNeverReplaced()) {
+        if (wasNeverReplaced(server)) {
             return statusChange(Event.REJOINED, " is still the primary: " + status.primary() + " was not promoted");
         }
         if (evidence.hasRejoined(server, facts.statuses())) {
@@ -120,8 +125,8 @@ public final class FenceRules {
         return releaseIfPrimaryAgain();
     }
 
-    /** Whether the server was fenced only because a candidate did not answer, and that candidate still has it as its source. */
-    private boolean wasNeverReplaced() {
+    /** Whether the server was fenced only because a candidate did not answer, and that candidate proves never to have been used. */
+    private boolean wasNeverReplaced(Instance server) {
         return status.isFenced()
                 && status.role() == ServerStatus.Role.PRIMARY
                 && facts.statuses().isFenced(status.primary())
@@ -132,9 +137,36 @@ public final class FenceRules {
                         .isPresent()
                 && facts.policy(status).promotion().appliesMySqlPromotion()
                 && facts.probedSince(status.primary(), status.since())
-                        .filter(candidate ->
-                                candidate.isReadOnly() && candidate.upstream().equals(Optional.of(status.key())))
+                        .filter(Instance::isReadOnly)
+                        .filter(candidate -> candidate.upstream().equals(Optional.of(status.key()))
+                                || isUnusedAfterReset(candidate, server))
                         .isPresent();
+    }
+
+    /** The candidate's replicas must answer too, because they may hold writes that it has lost in a restart. */
+    private boolean isUnusedAfterReset(Instance candidate, Instance oldPrimary) {
+        boolean isToReturn = DerivedIntents.changing(facts.state(), facts.statuses(), candidate.key())
+                .flatMap(intent -> intent.server(candidate.key()))
+                .filter(entry -> entry.wantedSource().equals(Optional.of(oldPrimary.key())))
+                .isPresent();
+        GtidSet held = oldPrimary.gtid().executed().orElse(null);
+        if (!isToReturn
+                || held == null
+                || candidate.isReplica()
+                || candidate.semiSync().waitingCommits() > 0) {
+            return false;
+        }
+        Stream<InstanceKey> replicas = facts.observations().values().stream()
+                .filter(observation -> observation.upstream().equals(Optional.of(candidate.key())))
+                .map(Observation::key)
+                .filter(facts.state().fleet().known()::contains);
+        return (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
+                && Stream.concat(Stream.of(candidate.key()), replicas)
+                        .allMatch(key -> facts.probedSince(key, status.since())
+                                .flatMap(LostTransactions::receivedGtids)
+                                .filter(received -> UnreplicatedTransactions.of(received, held)
+                                        .isEmpty())
+                                .isPresent());
     }
 
     private Optional<ServerRepair> resolveUnfinishedFailover(Instance server) {

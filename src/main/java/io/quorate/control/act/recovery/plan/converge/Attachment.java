@@ -121,7 +121,7 @@ final class Attachment {
         }
         // A rejoin would refuse a server that has only the errant transactions with which it replicated before.
         boolean keepsErrant = entry.isRollback() && input.isWritable(wanted) && hasOnlyOldErrantTransactions();
-        if (!keepsErrant && !returnsToDeadPrimary()) {
+        if (!keepsErrant && !returnsToClosedPrimary()) {
             return rejoin();
         }
         Optional<Step> account = hasAccount(server) ? Optional.empty() : accountStep(channel.get());
@@ -138,11 +138,27 @@ final class Attachment {
         return new ThreadStart(input).after(steps, channel.get().name(), wanted);
     }
 
-    /** A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. */
-    private boolean returnsToDeadPrimary() {
-        return entry.isRollback()
-                && hasTakenNoWrites()
-                && input.others().probe(wanted).isEmpty();
+    /**
+     * A candidate that has taken no writes returns even to a dead primary, so that the next failover can count on it. It
+     * also returns to one that has restarted read-only with all its transactions, which is reopened only if it has a replica.
+     */
+    private boolean returnsToClosedPrimary() {
+        if (!entry.isRollback() || !hasTakenNoWrites()) {
+            return false;
+        }
+        Instance primary = input.others().probe(wanted).orElse(null);
+        if (primary == null) {
+            return true;
+        }
+        return primary.isReadOnly()
+                && !primary.isReplica()
+                && input.others().hasRestartedSinceRecovery(primary)
+                && server.gtid()
+                        .executed()
+                        .flatMap(executed ->
+                                primary.gtid().executed().map(held -> UnreplicatedTransactions.of(executed, held)))
+                        .filter(GtidSet::isEmpty)
+                        .isPresent();
     }
 
     private NextAction rejoin() {
