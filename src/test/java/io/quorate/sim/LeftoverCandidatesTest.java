@@ -138,6 +138,36 @@ class LeftoverCandidatesTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aPrimaryThatReturnsBeforeASilentCandidateWaitsForIt(Flavor flavor, boolean hasWrites) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            script.start();
+            sim.faults()
+                    .onStatement(
+                            on("db2", Kind.MAKE_WRITABLE),
+                            hasWrites ? StatementOutcome.LOSE_REPLY : StatementOutcome.LOSE_REQUEST);
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+            sim.await("the reset", () -> sim.server("db2").source().isEmpty());
+            sim.sleep(Duration.ofMillis(100));
+            Optional<Write> write = hasWrites ? Optional.of(script.commit("db2")) : Optional.empty();
+            sim.faults().kill("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster(hasWrites ? "db2" : "db1", "db3");
+            assertThat(write.stream()).allMatch(sim.server("db3")::hasRowOf);
+        });
+    }
+
     @Test
     void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

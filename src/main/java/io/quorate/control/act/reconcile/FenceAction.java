@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.FormerPrimaries;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -20,6 +21,7 @@ import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerStatus;
@@ -111,6 +113,8 @@ final class FenceAction {
     private void apply() throws ServerException {
         if (repair instanceof ServerRepair.EnforceFence enforce) {
             enforce(enforce.server(), enforce.wasChangedBySql());
+        } else if (repair instanceof ServerRepair.PauseWrites pause) {
+            pauseWrites(pause.tag());
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
             commitStatusChange(change.event(), change.messageSuffix());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
@@ -154,6 +158,24 @@ final class FenceAction {
                 Event.FENCED,
                 (status.state() == State.FENCED ? " became writable again" : " came back writable")
                         + " and was set read-only; it stays fenced until you run rejoin or release-fence");
+    }
+
+    private void pauseWrites(PendingUndo tag) throws ServerException {
+        if (!isRepairStillValid()) {
+            return;
+        }
+        services.tasks().await(services.log().propose(new MetadataChange.PutTag(key, PendingUndo.TAG, tag.toTag())));
+        try (LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
+                ServerWriter gateway = lostCalls.watch(newWriter())) {
+            ForcedReadOnly.set(gateway, newWriter(), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
+        }
+        String message =
+                key + " was set read-only until " + status.primary() + " answers, because that server may be writable";
+        LOG.warn("{}", message);
+        await(services.log()
+                .propose(new RecordSteps(
+                        status.recoveryUid(),
+                        List.of(new RecordSteps.Step(services.tasks().instant(), message)))));
     }
 
     /**
@@ -233,11 +255,8 @@ final class FenceAction {
     private boolean isRepairStillValid() {
         ReplicatedState state = services.log().state();
         return lease.rejectionReason().isEmpty()
-                && state.recoveries()
-                        .serverStatuses()
-                        .of(key)
-                        .or(() -> FormerPrimaries.statusOf(state, key))
-                        .equals(Optional.of(status));
+                && (state.recoveries().serverStatuses().of(key).equals(Optional.of(status))
+                        || FormerPrimaries.statusOf(state, key).equals(Optional.of(status)));
     }
 
     static Optional<Instance> probe(RecoveryServices services, InstanceKey server) {

@@ -7,6 +7,7 @@ import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
@@ -36,13 +37,32 @@ record UnfinishedFailoverAction(
             enforce(candidateFence, candidate.orElseThrow());
             candidate = probeCandidate();
         }
-        boolean isReplaced = isPromoted(candidate) || (repair.candidateHasReplicas() && candidate.isEmpty());
+        boolean isSilent = repair.candidateHasReplicas() && candidate.isEmpty();
+        if (isSilent && repair.pause().filter(this::pauseWrites).isPresent()) {
+            return;
+        }
+        boolean isReplaced = isSilent || isPromoted(candidate);
         ServerRepair.ChangeStatus change =
                 new ServerRepair.ChangeStatus(repair.status(), isReplaced ? Event.FENCE : Event.REJOINED, "");
         new FenceAction(services, change, lease, isUnreachable).run(memory);
     }
 
-    /** The silence of a candidate with replicas fences the old primary for good, so an outdated probe must not decide that. */
+    /** Returns false if the server may still be writable, and so needs a fence. */
+    private boolean pauseWrites(PendingUndo tag) {
+        try {
+            new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), tag), lease, isUnreachable)
+                    .applyWithRetry();
+            return true;
+        } catch (ServerException e) {
+            LOG.warn(
+                    "Failed to set {} read-only; fencing it: {}",
+                    repair.status().key(),
+                    e.getMessage());
+            return false;
+        }
+    }
+
+    /** The silence of a candidate with replicas closes the old primary, so an outdated probe must not decide that. */
     private Optional<Instance> probeCandidate() {
         InstanceKey candidate = repair.status().primary();
         boolean isWorthProbing = !candidate.equals(repair.status().key()) && !isUnreachable.test(candidate);

@@ -9,6 +9,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
@@ -156,12 +157,8 @@ public final class FenceRules {
                 || candidate.semiSync().waitingCommits() > 0) {
             return false;
         }
-        Stream<InstanceKey> replicas = facts.observations().values().stream()
-                .filter(observation -> observation.upstream().equals(Optional.of(candidate.key())))
-                .map(Observation::key)
-                .filter(facts.state().fleet().known()::contains);
         return (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
-                && Stream.concat(Stream.of(candidate.key()), replicas)
+                && Stream.concat(Stream.of(candidate.key()), replicasOfCandidate())
                         .allMatch(key -> facts.probedSince(key, status.since())
                                 .flatMap(LostTransactions::receivedGtids)
                                 .filter(received -> UnreplicatedTransactions.of(received, held)
@@ -181,7 +178,29 @@ public final class FenceRules {
                         candidate.isFenced() && !facts.failedPrimaryWaitPeriod().isZero());
         return mayBeReplaced && isWaitingForCandidate
                 ? Optional.empty()
-                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(status, mayBeReplaced, candidateFence));
+                : Optional.of(new ServerRepair.ResolveUnfinishedFailover(
+                        status, mayBeReplaced, candidateFence, candidateFence.flatMap(fence -> pauseOf(server))));
+    }
+
+    /** If the candidate has only the replicas that it always had, nothing shows a promotion, and the failover may yet be undone. */
+    private Optional<PendingUndo> pauseOf(Instance server) {
+        return facts.state()
+                .recoveries()
+                .recovery(status.recoveryUid())
+                .filter(failover -> !server.isReadOnly()
+                        && !Restarts.mayHaveStartedAfter(
+                                facts.latestValidObservation().orElseThrow(), failover.startedAt())
+                        && replicasOfCandidate().noneMatch(failover.failure().replicas()::contains))
+                .map(failover -> new PendingUndo(
+                        failover.id(), failover.startedAt(), server.semiSync().sourceEnabled()));
+    }
+
+    /** As last seen. */
+    private Stream<InstanceKey> replicasOfCandidate() {
+        return facts.observations().values().stream()
+                .filter(observation -> observation.upstream().equals(Optional.of(status.primary())))
+                .map(Observation::key)
+                .filter(facts.state().fleet().known()::contains);
     }
 
     /**
@@ -249,17 +268,14 @@ public final class FenceRules {
 
     /** A primary that was hung still lists its former replicas for a while. */
     private boolean hasCandidateTakenOverReplicas(Instance oldPrimary) {
-        InstanceKey source = status.primary();
         List<InstanceKey> formerReplicas = facts.state()
                 .recoveries()
                 .recovery(status.recoveryUid())
                 .map(failover -> failover.failure().replicas())
                 .orElse(List.of());
-        return facts.observations().values().stream()
-                .filter(observation ->
-                        observation.isLastCheckValid() && observation.upstream().equals(Optional.of(source)))
-                .filter(observation -> oldPrimary.replicas().isEmpty() || formerReplicas.contains(observation.key()))
-                .anyMatch(observation -> facts.state().fleet().known().contains(observation.key()));
+        return replicasOfCandidate()
+                .filter(replica -> facts.reachableInstance(replica).isPresent())
+                .anyMatch(replica -> oldPrimary.replicas().isEmpty() || formerReplicas.contains(replica));
     }
 
     private static boolean isStandalone(Instance server) {
