@@ -31,6 +31,27 @@ class LeftoverReplicasTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void aFormerPrimaryThatALaterFailoverHasLostIsStillKeptReadOnly(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().kill("db1");
+            sim.faults().kill("db2");
+            sim.await("db3 to be writable", sim.server("db3")::isWritable);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void aReplicaThatAJobRestartsDuringAFailoverFollowsTheSuccessor(Flavor flavor) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();

@@ -20,36 +20,48 @@ public final class FormerPrimaries {
 
     /** The server's status, if it is a former primary that Quorate left read-only without a fence. */
     public static Optional<ServerStatus> statusOf(ReplicatedState state, InstanceKey key) {
-        return state.recoveries()
-                .statuses()
-                .flatMap(statuses -> statuses.of(key).or(() -> statusBeforeCandidacy(state.recoveries(), key)))
+        RecoveryHistory history = state.recoveries();
+        return history.statuses()
+                .flatMap(statuses -> statuses.of(key)
+                        .map(status -> isOfLaterFailover(status) ? statusOfDemotion(history, key) : Optional.of(status))
+                        .orElseGet(() ->
+                                statusOfDemotion(history, key).filter(status -> mayHaveBeenCandidate(history, status))))
                 .filter(status -> status.role() != ServerStatus.Role.REPLICA
                         && (status.state() == ServerStatus.State.LOST || status.state() == ServerStatus.State.REJOINED)
                         && !status.primary().equals(key));
     }
 
+    /** A recovery that cannot repoint a replica overwrites its status. */
+    private static boolean isOfLaterFailover(ServerStatus status) {
+        return status.role() == ServerStatus.Role.REPLICA
+                && status.state() != ServerStatus.State.RELEASED
+                && !status.isFenced()
+                && !status.primary().equals(status.key());
+    }
+
     /** A failover of the successor deletes the status of its candidate, also if it then promotes no server or another one. */
-    private static Optional<ServerStatus> statusBeforeCandidacy(RecoveryHistory history, InstanceKey key) {
-        RecoveryRecord demotion = history.involving(key).stream()
+    private static boolean mayHaveBeenCandidate(RecoveryHistory history, ServerStatus status) {
+        return !history.endedAttemptsSince(status.primary(), status.recoveryId())
+                        .isEmpty()
+                && history.running().stream()
+                        .noneMatch(recovery -> recovery.intent()
+                                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                                .equals(Optional.of(status.key())));
+    }
+
+    /** Empty unless the server's last change of role has replaced it. */
+    private static Optional<ServerStatus> statusOfDemotion(RecoveryHistory history, InstanceKey key) {
+        return history.involving(key).stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().isPresent())
                 .reduce((earlier, later) -> later)
                 .filter(recovery -> recovery.failure().key().equals(key))
-                .orElse(null);
-        if (demotion == null) {
-            return Optional.empty();
-        }
-        InstanceKey successor = demotion.successor().orElseThrow();
-        boolean mayHaveBeenCandidate =
-                !history.endedAttemptsSince(successor, demotion.id()).isEmpty()
-                        && history.running().stream()
-                                .noneMatch(recovery -> recovery.intent()
-                                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                                        .equals(Optional.of(key)));
-        return mayHaveBeenCandidate
-                ? Optional.of(ServerStatus.initial(
-                        demotion, key, successor, ServerStatus.State.REJOINED, demotion.startedAt()))
-                : Optional.empty();
+                .map(demotion -> ServerStatus.initial(
+                        demotion,
+                        key,
+                        demotion.successor().orElseThrow(),
+                        ServerStatus.State.REJOINED,
+                        demotion.startedAt()));
     }
 
     /**
