@@ -84,6 +84,7 @@ final class HarmCheck {
                         && !isIndirectReplica(server)
                         && !hasFollowedReplacedPrimary(server)
                         && !needsManualRejoin(server)
+                        && !waitsForRecoveriesToBeEnabled(server)
                         && !wasRightlyReplaced(server))
                 .toList();
         Optional<OutagePeriod> primaryOutage = faults.ongoingOutage(cluster.primary());
@@ -112,6 +113,19 @@ final class HarmCheck {
                 .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED)
                         || checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("never"))
                 .isPresent();
+    }
+
+    /** No server rejoins while an operator has disabled recoveries. */
+    private boolean waitsForRecoveriesToBeEnabled(SimServer server) {
+        return sim.state().recoveries().areRecoveriesDisabled()
+                && server.source().isEmpty()
+                && sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(ServerStatus::isLeftBehind)
+                        .isPresent()
+                && hasCriticalFinding();
     }
 
     /** Quorate does not move a replica in order to gain an acknowledger. */
