@@ -71,4 +71,27 @@ class LoweredTimeoutTest {
             cluster.assertNothingWasDone();
         });
     }
+
+    @Test
+    void aTakeoverLowersNoTimeoutThatItCouldNotRecord() {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, Flavor.MYSQL, "replica1", "replica2");
+            sim.start();
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.kind() == Statement.Kind.SET_NET_TIMEOUT,
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().crashLeader(Duration.ofSeconds(5))));
+            sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
+
+            var unused = sim.takeOver("primary", Optional.of("replica1"));
+
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            assertThat(sim.server("primary").netTimeoutSeconds()).isEqualTo(DEFAULT_TIMEOUT_SECONDS);
+            cluster.assertNothingWasDone();
+        });
+    }
 }

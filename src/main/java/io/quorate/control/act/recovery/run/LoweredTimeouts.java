@@ -9,6 +9,7 @@ import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.OriginalNetTimeout;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -37,13 +38,22 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
      * the tag stays, so that the reconciler restores the timeout.
      */
     public <T> T runWithSavedTimeout(ServerGateway server, LoweringCall<T> call) throws ServerException {
+        Optional<T> result = runIfTimeoutSaved(server, call);
+        return result.isPresent() ? result.get() : call.run();
+    }
+
+    /** As {@link #runWithSavedTimeout}, for work that can wait. Empty, without the call, if the tag could not be committed. */
+    public <T> Optional<T> runIfTimeoutSaved(ServerGateway server, LoweringCall<T> call) throws ServerException {
         long originalSeconds = server.netTimeout();
-        boolean isStored = !isLoweredValue(originalSeconds) && storeNetTimeout(server.key(), originalSeconds);
-        T result = call.run();
-        if (isStored) {
-            markNetTimeoutRestored(server.key());
+        if (isLoweredValue(originalSeconds)) {
+            return Optional.of(call.run());
         }
-        return result;
+        if (!storeNetTimeout(server.key(), originalSeconds)) {
+            return Optional.empty();
+        }
+        T result = call.run();
+        markNetTimeoutRestored(server.key());
+        return Optional.of(result);
     }
 
     @Override

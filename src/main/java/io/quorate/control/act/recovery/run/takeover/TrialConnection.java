@@ -70,18 +70,26 @@ final class TrialConnection {
             Map<ChannelOption, String> options =
                     settings.readOptions(pair.targetChannel().name());
             ServerWriter server = writers.to(primary);
-            Optional<String> failure = new LoweredTimeouts(services.log(), services.tasks())
-                    .runWithSavedTimeout(
+            Optional<Optional<String>> trial = new LoweredTimeouts(services.log(), services.tasks())
+                    .runIfTimeoutSaved(
                             server,
                             () -> services.log().leadership().isLeader()
                                             && Claims.recoveryOn(services.log().state(), primary)
                                                     .isEmpty()
                                     ? server.tryConnecting(target, credentials.get(), options)
                                     : Optional.empty());
-            return failure.map(reason -> new PlanningResult.Refusal(
-                    RefusalCode.WRONG_STATE,
-                    primary + " cannot connect to " + target + " as a replica: " + reason,
-                    "check the replication account's password, host and grants, the TLS files and the firewall"));
+            if (trial.isEmpty()) {
+                return Optional.of(new PlanningResult.Refusal(
+                        RefusalCode.NOT_LEADER,
+                        "the takeover cannot be checked, because this node could not commit to the log",
+                        "check that a majority of the nodes is up, then retry"));
+            }
+            return trial.get()
+                    .map(
+                            reason -> new PlanningResult.Refusal(
+                                    RefusalCode.WRONG_STATE,
+                                    primary + " cannot connect to " + target + " as a replica: " + reason,
+                                    "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
             if (e.errorNumber() == 0 || e.isChangeUnconfirmed()) {
                 return Optional.of(TakeoverPreflight.uncheckable(e));
