@@ -168,6 +168,32 @@ class LeftoverCandidatesTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aPrimaryThatADeadLeaderHasClosedWaitsForTheCandidate(Flavor flavor, boolean hasWrites) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().isolateLeader(Duration.ofSeconds(5)));
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+            sim.await("db2 to be writable", sim.server("db2")::isWritable);
+            Optional<Write> write = hasWrites ? Optional.of(script.commit("db2")) : Optional.empty();
+            sim.faults().kill("db2");
+            sim.faults().endOutage("db1");
+            sim.await("db1 to be read-only", sim.server("db1")::isReadOnly);
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            script.awaitCluster(hasWrites ? "db2" : "db1");
+            assertThat(write.stream()).allMatch(sim.server("db2")::hasRowOf);
+        });
+    }
+
     @Test
     void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

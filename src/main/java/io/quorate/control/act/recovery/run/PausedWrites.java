@@ -16,6 +16,8 @@ import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.WritesIntent;
 import java.time.Duration;
@@ -191,7 +193,12 @@ public record PausedWrites(RecoveryContext context) {
 
     /** Tags the server, and waits for the commit. Returns the reason if that fails. */
     public Optional<String> commit(InstanceKey server, Instant since, boolean needsSemiSync) {
-        long id = history().recovery(context.request().uid()).orElseThrow().id();
+        RecoveryRecord own = history().recovery(context.request().uid()).orElseThrow();
+        // Only the record of an interrupted attempt may still name the candidate that it has opened.
+        boolean hasLostCandidate = server.equals(primary())
+                && !own.isPlanned()
+                && own.intent().flatMap(RecoveryIntent::successor).isEmpty();
+        long id = (hasLostCandidate ? history().attemptsUpTo(own).get(0) : own).id();
         String value = new PendingUndo(id, since, needsSemiSync).toTag();
         return context.tasks()
                 .await(context.services()

@@ -12,10 +12,13 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.control.diagnose.analysis.StallPolicy;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
@@ -227,10 +230,48 @@ final class LivePrimary {
             writes.cancel();
             return Optional.empty();
         }
+        Instance closed = closedByPredecessor().orElse(null);
+        if (closed != null) {
+            state.hasPrimaryReturnedLate = true;
+            return recordClosure(writes, closed).or(() -> restoreTaggedPrimary(writes));
+        }
         if (!undo.restoresWrites() && !state.hasPrimaryReturnedLate) {
             return Optional.empty();
         }
         return restoreFaultyPrimary(writes).or(() -> recordLateReturn(writes)).or(() -> restoreTaggedPrimary(writes));
+    }
+
+    /** The primary, if an interrupted attempt may have set it read-only on its return. That attempt has left no record of it. */
+    private Optional<Instance> closedByPredecessor() {
+        if (state.hasPrimaryReturnedLate
+                || request.primaryMayBeRunning()
+                || request.predecessor().filter(RecoveryRecord::isRunning).isEmpty()
+                || request.inheritedIntent().flatMap(RecoveryIntent::successor).isEmpty()
+                || !context.intent().current().primary().equals(state.failure.failed())
+                || !context.failedServerPing().isReachable()) {
+            return Optional.empty();
+        }
+        return context.probes()
+                .probe(state.failure.failed(), PROBE_TIMEOUT)
+                .filter(server -> server.isReadOnly() && !context.isReadOnlyAfterRestart(server));
+    }
+
+    /** Leaves the primary to an operator if nothing shows whether that attempt has also disabled its semi-sync. */
+    private Optional<String> recordClosure(PausedWrites writes, Instance closed) {
+        Topology topology = request.topology();
+        Member primary = topology.member(closed.key()).orElseThrow();
+        boolean wasSeenWritable =
+                primary.instance().filter(server -> !server.isReadOnly()).isPresent();
+        boolean needsSemiSync = SemiSyncCluster.semiSync(primary).sourceEnabled()
+                || Acknowledgers.of(primary).filter(Acknowledgers::isGuaranteed).isPresent();
+        boolean isSemiSyncUnknown = !wasSeenWritable
+                && !needsSemiSync
+                && !context.policy().durability().isManaged()
+                && topology.replicasOf(closed.key()).stream()
+                        .anyMatch(replica -> SemiSyncCluster.semiSync(replica).replicaEnabled());
+        return isSemiSyncUnknown
+                ? Optional.empty()
+                : writes.commit(closed.key(), context.firstAttemptAt(), needsSemiSync);
     }
 
     /** Needs no probe, which a primary that cannot commit or refuses clients may not answer. */
