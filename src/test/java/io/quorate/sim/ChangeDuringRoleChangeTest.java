@@ -201,6 +201,34 @@ class ChangeDuringRoleChangeTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void aStartByHandIsKeptAlthoughTheReplicaMissesAProbe(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().stopReplica("db3");
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().startReplica("db3"));
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.CHANGE_SOURCE),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                sim.faults().beginOutage("db3", Outage.CUT_FROM_NODES);
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(2700),
+                                                () -> sim.faults().endOutage("db3"));
+                            }));
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void aStartByHandDuringTheRepointingOutlastsAnIsolatedLeader(Flavor flavor) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();

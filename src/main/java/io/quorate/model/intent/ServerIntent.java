@@ -128,11 +128,11 @@ public record ServerIntent(
         return role == Role.REPLICA && !threads.io();
     }
 
-    /** The promotion may have stopped a candidate's SQL thread again, so its I/O thread alone shows the start. */
+    /** A promotion or a failover's repointing may have stopped the SQL thread again. The I/O thread alone then shows the start. */
     public boolean isStartedByHand(Instance server) {
-        return isNeverStartedOn(server)
-                && (role == Role.CANDIDATE
-                        || server.channel().map(Threads::startedIn).equals(Optional.of(Threads.BOTH)));
+        Threads started = server.channel().map(Threads::startedIn).orElse(Threads.NONE);
+        boolean mayHaveStoppedSql = role == Role.CANDIDATE || (isOfFailover() && !isRollback());
+        return isNeverStartedOn(server) && started.io() && (started.sql() || mayHaveStoppedSql);
     }
 
     /** As {@link #isStoppedReplica}. Quorate starts a stopped candidate too, but only below a donor. */
