@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -437,6 +438,35 @@ class LeftoverTakeoversTest {
             sim.await(sim.takeOver("db1", Optional.of("db2")));
 
             script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRollbackOpensNoLosslessPrimaryWithoutSemiSync(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.SET_SEMI_SYNC), () -> {
+                sim.server("db1").disableSemiSyncSource();
+                script.crashLeader();
+            });
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await(
+                    "the outage",
+                    () -> sim.leader().isEmpty() && sim.server("db1").isReadOnly());
+            AtomicBoolean hadSemiSync = new AtomicBoolean();
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.MAKE_WRITABLE),
+                            () -> hadSemiSync.set(
+                                    sim.server("db1").instance().semiSync().sourceEnabled()));
+
+            script.awaitCluster("db1", "db2", "db3");
+
+            assertThat(hadSemiSync).isTrue();
         });
     }
 }

@@ -260,6 +260,10 @@ public final class SimServer {
         });
     }
 
+    public void disableSemiSyncSource() {
+        network.eventQueue.applyChange(() -> commits.setSemiSyncEnabled(false));
+    }
+
     /** Sets the semi-sync timeout, which is ten seconds by default. Does not enable semi-sync. */
     public void setSemiSyncTimeout(Duration timeout) {
         network.eventQueue.applyChange(() -> {

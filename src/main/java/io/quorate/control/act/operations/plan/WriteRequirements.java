@@ -69,6 +69,10 @@ public record WriteRequirements(
         return new WriteRequirements(serverId, transactions, needsSemiSync || isEnabled, runningSince, otherWriters);
     }
 
+    public WriteRequirements withSemiSync() {
+        return new WriteRequirements(serverId, transactions, /* needsSemiSync= */ true, runningSince, otherWriters);
+    }
+
     public WriteRequirements notRestartedSince(Instant time) {
         return new WriteRequirements(serverId, transactions, needsSemiSync, Optional.of(time), otherWriters);
     }

@@ -14,6 +14,7 @@ import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.converge.NextAction;
 import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
@@ -45,9 +46,17 @@ public record PausedWrites(RecoveryContext context) {
 
     /** @param possibleWriters the candidates to which the statement that makes them writable may have been sent */
     public WriteRequirements requirements(Instant pausedAt, Collection<InstanceKey> possibleWriters) {
-        return WriteRequirements.sameServer(context.request().topology(), primary())
+        WriteRequirements required = WriteRequirements.sameServer(
+                        context.request().topology(), primary())
                 .notRestartedSince(pausedAt)
                 .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
+        // A takeover leaves the primary's semi-sync on, but an isolated node that fences the server turns it off.
+        boolean isLossless = Optional.ofNullable(
+                        context.services().log().state().metadata().tags().get(primary()))
+                .flatMap(Acknowledgers::inTags)
+                .filter(Acknowledgers::isGuaranteed)
+                .isPresent();
+        return context.request().isTakeover() && isLossless ? required.withSemiSync() : required;
     }
 
     /**
@@ -79,6 +88,10 @@ public record PausedWrites(RecoveryContext context) {
             if (gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent()) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
                 return left(" has restarted, and is not made writable; check it, and run set-writeable");
+            }
+            if (gate.refusedFor(WriteGate.Cause.NO_SEMI_SYNC).isPresent()) {
+                // Only the reconciler restores it, once this recovery has ended.
+                return left(" has lost its semi-sync setting, and is left as it is. " + defer());
             }
             if (report.guardRejection().isPresent()
                     || deadline.isExpired()
