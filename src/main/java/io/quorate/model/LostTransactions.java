@@ -223,7 +223,7 @@ public final class LostTransactions {
         return server.annotations().tags().containsKey(REUSED_TAG);
     }
 
-    private static Optional<GtidSet> reusedGtidsFromTag(Member server) {
+    public static Optional<GtidSet> reusedGtidsFromTag(Member server) {
         return Optional.ofNullable(server.annotations().tags().get(REUSED_TAG))
                 .flatMap(text ->
                         OracleGtidSet.tryParse(text).<GtidSet>map(set -> set).or(() -> MariaDbGtidSet.tryParse(text)))

@@ -230,6 +230,47 @@ class ErasureTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void aSecondRestartDoesNotHideThatTheLostCommitsArePurged(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            loseLastCommits(sim);
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+
+            rebuildAfterPurgeAndRestart(sim, operator);
+
+            assertThat(SimCloning.erasures(sim.server("db2"))).isZero();
+        });
+    }
+
+    /** A known issue: the primary has lost its tag, and the rebuild should be refused all the same. */
+    @Test
+    void expectedFailureASecondRestartHidesThePurgeOnceTheReplicaHasResumed() {
+        run(Flavor.MYSQL, (sim, operator) -> {
+            start(sim, "db2");
+            loseLastCommits(sim);
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.sleep(Duration.ofSeconds(1));
+            sim.server("db2").startReplication(ReplicationThreads.BOTH);
+            sim.await("the divergence", () -> sim.tags("db2").containsKey(ReplicationGap.TAG));
+            sim.await("the tag's removal", () -> !sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+
+            rebuildAfterPurgeAndRestart(sim, operator);
+
+            assertThat(SimCloning.erasures(sim.server("db2"))).isOne();
+        });
+    }
+
+    private static void rebuildAfterPurgeAndRestart(Simulation sim, ErasureOperator operator) {
+        stop(sim, "db2");
+        sim.server("db2").purgeBinaryLogs();
+        sim.faults().kill("db1");
+        sim.faults().restart("db1", /* isWritable= */ true, 1);
+        sim.sleep(Duration.ofSeconds(1));
+        operator.rebuild("db2", "db1", Consent.ERASE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void commitsThatThePrimaryLostAreExportedAlthoughItHasRestartedAgain(Flavor flavor) {
         run(flavor, (sim, operator) -> {
             start(sim, "db2");

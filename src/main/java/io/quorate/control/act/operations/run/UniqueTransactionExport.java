@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.io.IOException;
@@ -77,9 +78,21 @@ record UniqueTransactionExport(
                 && !facts.server().isReplica();
         GtidSet errant =
                 UnreplicatedTransactions.of(purged, source.gtid().executed().orElseThrow());
-        return gtidsAtLastStart(isFormerPrimary ? facts.server() : source)
+        Instance restarted = isFormerPrimary ? facts.server() : source;
+        return gtidsAtLastStart(restarted)
+                .filter(common -> !hasReusedGtidsAmong(common, restarted))
                 .map(common -> UnreplicatedTransactions.of(purged, common).union(errant))
                 .orElse(purged);
+    }
+
+    /** If so, an earlier restart has caused the reuse. */
+    private boolean hasReusedGtidsAmong(GtidSet gtidsAtStart, Instance server) {
+        return facts.context()
+                .member(server.key())
+                .flatMap(LostTransactions::reusedGtidsFromTag)
+                .filter(reused -> reused.getClass() != gtidsAtStart.getClass()
+                        || !reused.subtract(gtidsAtStart).equals(reused))
+                .isPresent();
     }
 
     /** Empty if the server has purged the binary log that it began when it last started. */
