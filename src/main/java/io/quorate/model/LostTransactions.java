@@ -93,6 +93,18 @@ public final class LostTransactions {
         return primary.gtid().binlogStart().flatMap(start -> missingFrom(start.previousGtids(), primary, transactions));
     }
 
+    /**
+     * Whether a primary has restarted during its failover without transactions of a candidate that has no source. Its GTIDs
+     * may hide that by now.
+     */
+    public static boolean lacksSinceRestart(Observation primary, Instant failoverStart, Instance candidate) {
+        return !candidate.isReplica()
+                && Restarts.mayHaveStartedAfter(primary, failoverStart)
+                && primary.instance()
+                        .flatMap(server -> candidate.gtid().executed().flatMap(held -> missingAtStart(server, held)))
+                        .isPresent();
+    }
+
     /** As {@link #missingAtStart}, for the GTIDs at the start of any of the primary's binary log files. */
     public static Optional<GtidSet> missingFrom(GtidSet gtidsAtStart, Instance primary, GtidSet transactions) {
         GtidSet missing = OracleGtidSet.empty();

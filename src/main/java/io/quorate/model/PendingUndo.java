@@ -21,6 +21,9 @@ public record PendingUndo(long recoveryId, Instant since, boolean needsSemiSync)
     /** Long enough for a host to reboot. Later, an operator is probably at work, and must not be surprised. */
     public static final Duration TIME_LIMIT = Duration.ofMinutes(15);
 
+    /** Uptimes are imprecise. With a shorter one, an undo could not prove that the primary has not restarted since it was writable. */
+    public static final Duration MIN_UPTIME = Duration.ofSeconds(3);
+
     private static final String SEMI_SYNC = "semi-sync";
 
     /** Empty if Quorate has not written the value: earlier releases let operators set a tag of this name. */

@@ -194,6 +194,35 @@ class LeftoverCandidatesTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 0", "MYSQL, 1", "MARIADB, 0", "MARIADB, 1"})
+    void aPrimaryThatRestartsBeforeASilentCandidateIsReopenedUnlessItLostCommits(Flavor flavor, int lostCommits) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+            script.start();
+            Write last = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(last));
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REQUEST);
+            sim.faults().kill("db1");
+            sim.await("the reset", () -> sim.server("db2").source().isEmpty());
+            sim.sleep(Duration.ofMillis(100));
+            sim.faults().kill("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.faults().restart("db1", /* isWritable= */ true, lostCommits);
+            script.commit("db1");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isWritable()).isEqualTo(lostCommits == 0);
+        });
+    }
+
     @Test
     void aPublishedSuccessorIsNotFencedUnlessAnotherReplicaReplacesIt() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {

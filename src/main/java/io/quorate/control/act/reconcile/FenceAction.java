@@ -114,7 +114,7 @@ final class FenceAction {
         if (repair instanceof ServerRepair.EnforceFence enforce) {
             enforce(enforce.server(), enforce.wasChangedBySql());
         } else if (repair instanceof ServerRepair.PauseWrites pause) {
-            pauseWrites(pause.tag());
+            pauseWrites(pause.server());
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
             commitStatusChange(change.event(), change.messageSuffix());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
@@ -160,15 +160,26 @@ final class FenceAction {
                         + " and was set read-only; it stays fenced until you run rejoin or release-fence");
     }
 
-    private void pauseWrites(PendingUndo tag) throws ServerException {
+    /** If this ends between its steps, the server is read-only without the tag, and gets an ordinary fence. */
+    private void pauseWrites(Instance server) throws ServerException {
         if (!isRepairStillValid()) {
             return;
         }
-        services.tasks().await(services.log().propose(new MetadataChange.PutTag(key, PendingUndo.TAG, tag.toTag())));
         try (LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
                 ServerWriter gateway = lostCalls.watch(newWriter())) {
             ForcedReadOnly.set(gateway, newWriter(), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
         }
+        if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
+            services.tasks().sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));
+        }
+        PendingUndo tag = new PendingUndo(
+                status.recoveryId(),
+                services.tasks().instant(),
+                server.semiSync().sourceEnabled());
+        if (!isRepairStillValid()) {
+            return;
+        }
+        await(services.log().propose(new MetadataChange.PutTag(key, PendingUndo.TAG, tag.toTag())));
         String message =
                 key + " was set read-only until " + status.primary() + " answers, because that server may be writable";
         LOG.warn("{}", message);

@@ -7,7 +7,6 @@ import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
@@ -38,7 +37,7 @@ record UnfinishedFailoverAction(
             candidate = probeCandidate();
         }
         boolean isSilent = repair.candidateHasReplicas() && candidate.isEmpty();
-        if (isSilent && repair.pause().filter(this::pauseWrites).isPresent()) {
+        if (isSilent && repair.toPause().filter(this::pauseWrites).isPresent()) {
             return;
         }
         boolean isReplaced = isSilent || isPromoted(candidate);
@@ -48,9 +47,9 @@ record UnfinishedFailoverAction(
     }
 
     /** Returns false if the server may still be writable, and so needs a fence. */
-    private boolean pauseWrites(PendingUndo tag) {
+    private boolean pauseWrites(Instance primary) {
         try {
-            new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), tag), lease, isUnreachable)
+            new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), primary), lease, isUnreachable)
                     .applyWithRetry();
             return true;
         } catch (ServerException e) {

@@ -9,7 +9,6 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
@@ -157,7 +156,14 @@ public final class FenceRules {
                 || candidate.semiSync().waitingCommits() > 0) {
             return false;
         }
-        return (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
+        Observation observation = facts.latestValidObservation().orElseThrow();
+        boolean hasLostTransactions = facts.state()
+                .recoveries()
+                .failoverStart(status)
+                .filter(start -> LostTransactions.lacksSinceRestart(observation, start, candidate))
+                .isPresent();
+        return !hasLostTransactions
+                && (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
                 && Stream.concat(Stream.of(candidate.key()), replicasOfCandidate())
                         .allMatch(key -> facts.probedSince(key, status.since())
                                 .flatMap(LostTransactions::receivedGtids)
@@ -179,20 +185,22 @@ public final class FenceRules {
         return mayBeReplaced && isWaitingForCandidate
                 ? Optional.empty()
                 : Optional.of(new ServerRepair.ResolveUnfinishedFailover(
-                        status, mayBeReplaced, candidateFence, candidateFence.flatMap(fence -> pauseOf(server))));
+                        status,
+                        mayBeReplaced,
+                        candidateFence,
+                        Optional.of(server).filter(primary -> candidateFence.isPresent() && mayPause(primary))));
     }
 
     /** If the candidate has only the replicas that it always had, nothing shows a promotion, and the failover may yet be undone. */
-    private Optional<PendingUndo> pauseOf(Instance server) {
-        return facts.state()
-                .recoveries()
-                .recovery(status.recoveryUid())
-                .filter(failover -> !server.isReadOnly()
-                        && !Restarts.mayHaveStartedAfter(
-                                facts.latestValidObservation().orElseThrow(), failover.startedAt())
-                        && replicasOfCandidate().noneMatch(failover.failure().replicas()::contains))
-                .map(failover -> new PendingUndo(
-                        failover.id(), failover.startedAt(), server.semiSync().sourceEnabled()));
+    private boolean mayPause(Instance server) {
+        return !server.isReadOnly()
+                && facts.tag(LostTransactions.REUSED_TAG).isEmpty()
+                && facts.state()
+                        .recoveries()
+                        .recovery(status.recoveryUid())
+                        .filter(failover -> replicasOfCandidate()
+                                .noneMatch(failover.failure().replicas()::contains))
+                        .isPresent();
     }
 
     /** As last seen. */

@@ -4,7 +4,6 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
@@ -45,17 +44,17 @@ public sealed interface ServerRepair {
      * Decides the status of a primary whose recovery ended without a successor.
      *
      * @param candidateFence the candidate's status, if Quorate enforces a fence on it
-     * @param pause present if a silent candidate is no reason for a fence, but only for pausing the primary's writes
+     * @param toPause the primary, if a silent candidate is a reason only to pause its writes, and not to fence it
      */
     record ResolveUnfinishedFailover(
             ServerStatus status,
             boolean candidateHasReplicas,
             Optional<ServerStatus> candidateFence,
-            Optional<PendingUndo> pause)
+            Optional<Instance> toPause)
             implements ServerRepair {}
 
     /** Sets a primary read-only without fencing it. Its tag lets the writes resume. */
-    record PauseWrites(ServerStatus status, PendingUndo tag) implements FenceRepair {}
+    record PauseWrites(ServerStatus status, Instance server) implements FenceRepair {}
 
     /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
     record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}

@@ -13,6 +13,7 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverSteps;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
@@ -155,6 +156,8 @@ final class Attachment {
                 && input.others().hasRestartedSinceRecovery(primary)
                 && server.gtid()
                         .executed()
+                        .filter(executed -> LostTransactions.missingAtStart(primary, executed)
+                                .isEmpty())
                         .flatMap(executed ->
                                 primary.gtid().executed().map(held -> UnreplicatedTransactions.of(executed, held)))
                         .filter(GtidSet::isEmpty)

@@ -18,6 +18,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
@@ -147,7 +148,15 @@ public final class PrimaryWrites {
             if (server.isReplica()) {
                 return refused(primary + " is a replica");
             }
-            return hasRestarted(primary) ? refused(primary + " has restarted") : Checked.of(server);
+            if (hasRestarted(primary)) {
+                return refused(primary + " has restarted");
+            }
+            Member member = planContext.member(primary).orElseThrow();
+            boolean hasReusedGtidsSince = LostTransactions.isTaggedWithReusedGtids(member)
+                    && intent.attempts().stream()
+                            .limit(1)
+                            .anyMatch(first -> Restarts.mayHaveStartedAfter(member.observation(), first.startedAt()));
+            return hasReusedGtidsSince ? refused(primary + " has reused GTIDs") : Checked.of(server);
         });
     }
 
@@ -161,6 +170,13 @@ public final class PrimaryWrites {
         }
         if (!hasAllOf(oldPrimary, other)) {
             return refused(describeLack(oldPrimary, other));
+        }
+        Observation observation = planContext.member(primary).orElseThrow().observation();
+        if (!intent.mayWriteWithSource()
+                && intent.attempts().stream()
+                        .limit(1)
+                        .anyMatch(first -> LostTransactions.lacksSinceRestart(observation, first.startedAt(), other))) {
+            return refused(primary + " has restarted without transactions that " + other.key() + " holds");
         }
         // Its replicas may hold commits that it has lost in a restart.
         boolean hasReplicatedWrites = planContext.replicasOf(other.key()).stream()

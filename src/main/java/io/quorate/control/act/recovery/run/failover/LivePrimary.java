@@ -17,6 +17,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ServerIdentity;
@@ -36,9 +37,6 @@ import java.util.Optional;
 final class LivePrimary {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-
-    /** Uptimes are imprecise. With a shorter one, an undo could not prove that the primary has not restarted since it was writable. */
-    private static final Duration MIN_UPTIME = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -104,8 +102,8 @@ final class LivePrimary {
         Optional<Instance> probed = isForced ? context.probes().probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
         Optional<Duration> uptime =
                 probed.filter(server -> !server.isReadOnly()).map(Instance::uptime);
-        if (uptime.filter(time -> time.compareTo(MIN_UPTIME) < 0).isPresent()) {
-            context.tasks().sleep(MIN_UPTIME.minus(uptime.get()));
+        if (uptime.filter(time -> time.compareTo(PendingUndo.MIN_UPTIME) < 0).isPresent()) {
+            context.tasks().sleep(PendingUndo.MIN_UPTIME.minus(uptime.get()));
             startedAt = context.tasks().instant();
             probed = context.probes().probe(primary.key(), PROBE_TIMEOUT);
         }
@@ -324,13 +322,13 @@ final class LivePrimary {
                 .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
                 .anyMatch(received ->
                         LostTransactions.missingAtStart(server, received).isPresent());
-        if (startedAt.plus(MIN_UPTIME).isBefore(seenAt)
+        if (startedAt.plus(PendingUndo.MIN_UPTIME).isBefore(seenAt)
                 || startedAt.isAfter(writableAt.plusSeconds(1))
                 || hasLostTransactions) {
             return Optional.empty();
         }
-        if (server.uptime().compareTo(MIN_UPTIME) < 0) {
-            tasks.sleep(MIN_UPTIME.minus(server.uptime()));
+        if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
+            tasks.sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));
         }
         return Optional.of(tasks.instant());
     }
