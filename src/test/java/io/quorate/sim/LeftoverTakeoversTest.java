@@ -469,4 +469,62 @@ class LeftoverTakeoversTest {
             assertThat(hadSemiSync).isTrue();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryWithWritesThatTheTargetLacksIsNotAttached(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                script.restart("db1", /* isWritable= */ true, 0);
+                sim.network().addClient("late").write(sim.server("db1"));
+                sim.network().cut("db1", "db2");
+            });
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(sim.recoveries().get(0).result().orElseThrow().lostReplicas())
+                    .contains(sim.key("db1"));
+            assertThat(sim.server("db1").isReplicating()).isFalse();
+            assertThat(sim.server("db1").source()).isNotEqualTo(Optional.of(sim.key("db2")));
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTargetThatIsSlowToAnswerIsNotOpenedBesideARestartedPrimary(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server().name().equals("db2")
+                                    && statement.text().contains("source_enabled = true"),
+                            () -> {
+                                sim.faults().kill("db1");
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofNanos(1),
+                                                () -> sim.faults().beginOutage("db2", Outage.CUT_FROM_LEADER));
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(500),
+                                                () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+                                sim.faults()
+                                        .runAfter(
+                                                Duration.ofMillis(900),
+                                                () -> sim.faults().endOutage("db2"));
+                            });
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            assertThat(sim.recoveries().get(0).successor()).isEmpty();
+            script.awaitCluster("db1", "db2");
+        });
+    }
 }

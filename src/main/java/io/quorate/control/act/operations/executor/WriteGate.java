@@ -136,22 +136,36 @@ public final class WriteGate {
             return new Unknown(server.key(), "internal error: this work may make no server writable");
         }
         Tasks tasks = context.tasks();
-        List<CompletableFuture<Decision>> others = required.otherWriters().entrySet().stream()
-                .filter(other -> !other.getKey().equals(server.key()))
-                .map(other -> tasks.fork(
-                        () -> checkOtherWriter(context.connections().to(other.getKey()), other.getValue(), tasks)))
-                .toList();
+        List<CompletableFuture<Decision>> others = checkOtherWriters(server.key(), required, context);
+        Deadline validity = tasks.deadline(MAX_READING_AGE);
         Decision decision;
         try {
             decision = checkServer(server, required.withSemiSyncOf(context.plan()), tasks);
         } catch (ServerException e) {
             decision = new Unknown(server.key(), String.valueOf(e.getMessage()));
         }
+        if (decision instanceof Allowed
+                && validity.isExpired()
+                && others.stream().anyMatch(CompletableFuture::isDone)) {
+            // Another server may have restarted writable while this one was slow to answer.
+            others.forEach(tasks::await);
+            others = checkOtherWriters(server.key(), required, context);
+        }
         for (CompletableFuture<Decision> other : others) {
             Decision aboutOther = tasks.await(other);
             decision = decision instanceof Allowed ? aboutOther : decision;
         }
         return decision;
+    }
+
+    private static List<CompletableFuture<Decision>> checkOtherWriters(
+            InstanceKey server, WriteRequirements required, ServerStepsRun.Context context) {
+        Tasks tasks = context.tasks();
+        return required.otherWriters().entrySet().stream()
+                .filter(other -> !other.getKey().equals(server))
+                .map(other -> tasks.fork(
+                        () -> checkOtherWriter(context.connections().to(other.getKey()), other.getValue(), tasks)))
+                .toList();
     }
 
     /** Reads no more than it needs, because a primary that is too busy for a status query must still get its writes back. */

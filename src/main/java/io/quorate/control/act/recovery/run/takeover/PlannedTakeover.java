@@ -416,33 +416,40 @@ final class PlannedTakeover implements Procedure {
         convergence.publish(proxies, targetChecks.verifiedGtids());
         context.intent().settle(plan.replicasMovedBeforeSwitch());
         CompletionStage<BinlogCoordinates> coordinates = context.probes().readBinlogEnd(plan.target());
-        applyLateTransactions(cutover);
+        boolean isComplete = applyLateTransactions(cutover);
         convergence.disconnectTarget(plan.detachTarget());
-        convergence.attachOthers(List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()));
+        if (!isComplete) {
+            convergence.leaveOldPrimaryOut("it has transactions that " + plan.target() + " lacks");
+        }
+        Plan attachment = isComplete ? plan.attachOldPrimary(cutover.targetBinlogEnd()) : Plan.EMPTY;
+        convergence.attachOthers(List.of(attachment, plan.movesAfterSwitch()));
         runner.runAndReport(plan.events().enablePlan());
         return convergence.result(plan.recoveryMethodName(), tasks.await(coordinates));
     }
 
     /**
      * Lets the target apply any transactions that the old primary committed after its position was read. This works
-     * because the target still replicates from the old primary.
+     * because the target still replicates from the old primary. Returns false if the target has not got them.
      */
-    private void applyLateTransactions(Cutover cutover) {
+    private boolean applyLateTransactions(Cutover cutover) {
         Optional<GtidSet> currentGtids;
         try {
             currentGtids = TimedQuery.run(context, plan.primary(), LATE_TRANSACTIONS_TIMEOUT, ServerGateway::readStatus)
                     .executed();
         } catch (ServerException | TimeoutException e) {
             // An old primary that fails now must not keep the takeover from finishing.
-            return;
+            return true;
         }
         if (plan.isByGtid()
                 && currentGtids.isPresent()
                 && cutover.executed()
                         .filter(cutoverGtids -> cutoverGtids.contains(currentGtids.get()))
                         .isEmpty()) {
-            runner.runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT));
+            return runner.runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT))
+                    .failures()
+                    .isEmpty();
         }
+        return true;
     }
 
     // Aborts before the point of no return.

@@ -96,6 +96,13 @@ final class TakeoverConvergence {
         }
     }
 
+    /** The old primary then needs a rejoin, which compares its transactions with the target's. */
+    void leaveOldPrimaryOut(String reason) {
+        runner.progress().addLostReplica(primary, reason);
+        runner.recordError(primary + " is not attached: " + reason);
+        context.intent().settle(List.of(primary));
+    }
+
     /** @param planned independent plans, which run in parallel */
     void attachOthers(List<Plan> planned) {
         context.tasks().inParallel(planned, context::run).forEach(this::settleMoved);
