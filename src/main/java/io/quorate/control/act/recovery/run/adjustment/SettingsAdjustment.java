@@ -17,6 +17,7 @@ import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -30,6 +31,7 @@ import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Probes the servers again and changes the settings that are still wrong. The primary is reported as its own successor,
@@ -86,14 +88,26 @@ public final class SettingsAdjustment implements Procedure {
      */
     private Topology probe() {
         Topology knownTopology = context.request().topology();
-        List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
+        List<InstanceKey> replicas = Stream.concat(
+                        adjustment.serversToProbe(knownTopology).stream(), unseenAcknowledgers(knownTopology))
                 .filter(key -> !key.equals(primary))
                 .toList();
         return context.probes()
                 .refresh(
-                        context.probes().refresh(knownTopology, replicas, PROBE_TIMEOUT),
+                        context.probes().refreshWith(knownTopology, replicas, PROBE_TIMEOUT),
                         List.of(primary),
                         PROBE_TIMEOUT);
+    }
+
+    /** A new leader may not have seen these replicas move yet, and they may hold commits that the primary has lost. */
+    private Stream<InstanceKey> unseenAcknowledgers(Topology topology) {
+        return topology
+                .member(primary)
+                .filter(server -> context.request().kind().equals(Optional.of(RecoveryKind.WRITABILITY)))
+                .flatMap(Acknowledgers::of)
+                .stream()
+                .flatMap(record -> record.servers().stream())
+                .filter(key -> topology.member(key).isEmpty());
     }
 
     private PlanningResult plan(Topology topology) {
