@@ -11,6 +11,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class OutageChecks {
     void awaitReport() {
         long startNanos = sim.clock().nanoTime();
         long reopenings = reopenings();
+        Optional<SimServer> writer = cluster.proxyWriter();
         while (!cluster.checked().hasTampering() && worstFinding().isEmpty() && !cluster.canCommit()) {
             long nowNanos = sim.clock().nanoTime();
             startNanos = sim.leader().isEmpty()
@@ -44,6 +46,11 @@ final class OutageChecks {
             if (reopenings() > reopenings) {
                 // The read-only primary was reported. A wait for semi-sync afterwards is a new outage.
                 reopenings = reopenings();
+                startNanos = nowNanos;
+            }
+            if (!cluster.proxyWriter().equals(writer)) {
+                // So is one that begins when a proxy that did not answer gets its new writer.
+                writer = cluster.proxyWriter();
                 startNanos = nowNanos;
             }
             if (nowNanos - startNanos > REPORT_TIME.toNanos()) {

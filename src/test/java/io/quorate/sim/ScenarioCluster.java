@@ -270,4 +270,9 @@ final class ScenarioCluster {
             }
         });
     }
+
+    /** Empty without a proxy. */
+    Optional<SimServer> proxyWriter() {
+        return proxy.flatMap(route -> route.writer());
+    }
 }

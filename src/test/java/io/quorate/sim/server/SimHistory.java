@@ -69,7 +69,8 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
     public void reset() throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "RESET MASTER", server -> {
             server.network.erasureListener.beforeErasure(new Erasure(server, Optional.empty()));
-            if (!server.commits.binlogDumpThreads.isEmpty() || server.commits.waitingCount() > 0) {
+            if (server.commits.binlogDumpThreads.stream().anyMatch(BinlogDumpThread::isOpen)
+                    || server.commits.waitingCount() > 0) {
                 throw connection.unmodelledCall("RESET MASTER with connected replicas or waiting commits");
             }
             server.storage.resetBinlog();
