@@ -13,4 +13,10 @@ import io.quorate.model.gtid.GtidSet;
  * @param previousGtids {@code Previous_gtids} of the file; {@code Gtid_list} on MariaDB
  */
 public record BinlogStart(
-        String file, @JsonProperty("previous") GtidSet previousGtids) {}
+        String file, @JsonProperty("previous") GtidSet previousGtids) {
+
+    /** Tells this start from the server's other ones, also after a reset of its binary logs. */
+    public String id() {
+        return file + " " + previousGtids.count();
+    }
+}

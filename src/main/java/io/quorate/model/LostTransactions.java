@@ -5,6 +5,7 @@ import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,6 +25,12 @@ public final class LostTransactions {
      * stored because it cannot be detected again after another restart of the primary.
      */
     public static final String REUSED_TAG = "reused-gtids";
+
+    /**
+     * The tag set on a primary that has restarted during its failover with every transaction that its replicas had received.
+     * Its value is the {@link BinlogStart#id()} of that restart.
+     */
+    public static final String INTACT_TAG = "intact-restart";
 
     /** {@link Instance#uptime()} is rounded to seconds, by the server and by the probe. */
     private static final Duration UPTIME_TOLERANCE = Duration.ofSeconds(1);
@@ -62,16 +69,51 @@ public final class LostTransactions {
          * received them after the restart.
          */
         public Optional<GtidSet> lostBy(Instance primary, Instant probedAt) {
-            boolean isFromOlderBinlogFile = !coordinates.isEmpty()
-                    && primary.gtid()
-                            .binlogStart()
-                            .filter(start ->
-                                    BinlogCoordinates.binary(start.file(), 0).isAfter(coordinates))
-                            .isPresent();
-            return isFromOlderBinlogFile || probeEndedAt.isBefore(latestStartTime(primary, probedAt))
-                    ? missingAtStart(primary, transactions)
-                    : Optional.empty();
+            return predatesRestart(primary, probedAt) ? missingAtStart(primary, transactions) : Optional.empty();
         }
+
+        /** Whether the primary has restarted since, and still had all these transactions. */
+        public boolean haveSurvivedOn(Instance primary, Instant probedAt) {
+            return predatesRestart(primary, probedAt) && hadAllAtStart(primary, transactions);
+        }
+
+        private boolean predatesRestart(Instance primary, Instant probedAt) {
+            return isBeforeStart(coordinates, primary) || probeEndedAt.isBefore(latestStartTime(primary, probedAt));
+        }
+    }
+
+    /** Whether a replica has not read from the primary since that server's restart, and holds nothing that the restart has lost. */
+    public static boolean isUnaffectedByRestart(Observation replica, Instance primary, Instant probedAt) {
+        return replica.channel()
+                        .filter(channel -> isBeforeStart(channel.readCoordinates(), primary))
+                        .isPresent()
+                && replica.lastSeen()
+                        .filter(latestStartTime(primary, probedAt)::isBefore)
+                        .isPresent()
+                && replica.instance()
+                        .flatMap(LostTransactions::receivedGtids)
+                        .filter(received -> hadAllAtStart(primary, received))
+                        .isPresent();
+    }
+
+    private static boolean isBeforeStart(BinlogCoordinates coordinates, Instance primary) {
+        return !coordinates.isEmpty()
+                && primary.gtid()
+                        .binlogStart()
+                        .filter(start ->
+                                BinlogCoordinates.binary(start.file(), 0).isAfter(coordinates))
+                        .isPresent();
+    }
+
+    /** A server that has started without any GTID may have lost its binary logs. */
+    private static boolean hadAllAtStart(Instance primary, GtidSet transactions) {
+        return primary.gtid()
+                .binlogStart()
+                .map(BinlogStart::previousGtids)
+                .filter(atStart -> atStart.getClass() == transactions.getClass() && !atStart.isEmpty())
+                .filter(atStart -> atStart.contains(
+                        UnreplicatedTransactions.writtenBy(transactions, primary.serverUuid(), primary.serverId())))
+                .isPresent();
     }
 
     /** The GTIDs that a replica has executed or holds in its relay logs; empty without GTIDs. */
@@ -147,14 +189,14 @@ public final class LostTransactions {
      * Returns the GTIDs that identify one transaction on a replaced primary and a different one on its successor.
      *
      * @param failedAt the start of the failover. If the replaced primary restarted after this time, the successor has
-     *     none of the transactions that the replaced primary wrote after the restart.
+     *     none of the transactions that the replaced primary wrote after the restart, unless {@link #INTACT_TAG} rules out a loss.
      */
     public static Optional<GtidSet> gtidsReusedByFormerPrimary(
             Member formerPrimary, Instance successor, Optional<Instant> failedAt) {
         Observation observation = formerPrimary.observation();
         Optional<GtidSet> observedGtids = observation
                 .instance()
-                .filter(server -> !server.isReplica())
+                .filter(server -> !server.isReplica() && !isTaggedAsIntact(formerPrimary))
                 .filter(server -> observation
                         .lastChecked()
                         .flatMap(checkedAt -> failedAt.map(latestStartTime(server, checkedAt)::isAfter))
@@ -229,6 +271,16 @@ public final class LostTransactions {
             return first.union(own.startingAt(first).intersect(ofSuccessor));
         }
         return tagged;
+    }
+
+    /** Whether the tag is about the server's latest restart. */
+    public static boolean isTaggedAsIntact(Member server) {
+        String restart = server.annotations().tags().get(INTACT_TAG);
+        return restart != null
+                && server.instance()
+                        .flatMap(instance -> instance.gtid().binlogStart())
+                        .filter(start -> start.id().equals(restart))
+                        .isPresent();
     }
 
     public static boolean isTaggedWithReusedGtids(Member server) {

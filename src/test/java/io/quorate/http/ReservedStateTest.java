@@ -29,6 +29,7 @@ class ReservedStateTest {
             "role-before-restart",
             "writable-before-restart",
             "lost-commits",
+            "intact-restart",
             "semi-sync-pending",
             "replaced-source",
             "undo-pending");

@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.config.hooks.HookPoint;
-import io.quorate.model.LostTransactions;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
 class ExpectedFailuresTest {
@@ -152,28 +147,6 @@ class ExpectedFailuresTest {
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             assertThat(sim.server("db2").hasRowOf(write)).isFalse();
-        });
-    }
-
-    @ParameterizedTest
-    @EnumSource(Flavor.class)
-    void aPrimaryThatRestartsWritableEarlyInAForcedFailoverStillNeedsACopy(Flavor flavor) {
-        RoleChangeScript.run(flavor, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2");
-            sim.server("db2").setConnectRetry(Duration.ofSeconds(1));
-            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
-            script.start();
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
-            sim.sleep(Duration.ofSeconds(3));
-
-            script.restart("db1", /* isWritable= */ true, 0);
-            Write write = script.commit("db1");
-
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
-            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
-            assertThat(sim.tags("db1")).containsKey(LostTransactions.REUSED_TAG);
         });
     }
 }

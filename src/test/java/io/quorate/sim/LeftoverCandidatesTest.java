@@ -10,6 +10,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
@@ -550,6 +551,32 @@ class LeftoverCandidatesTest {
             sim.faults().endOutage("db2");
 
             script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 0", "MYSQL, 1", "MARIADB, 0", "MARIADB, 1"})
+    void aPrimaryThatRestartsEarlyInItsForcedFailoverRejoinsUnlessItLostCommits(Flavor flavor, int lostCommits) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.server("db2").setConnectRetry(Duration.ofSeconds(1));
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
+            script.start();
+            script.commit("db1");
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMillis(500));
+
+            sim.faults().restart("db1", /* isWritable= */ true, lostCommits);
+            script.commit("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReplicating()).isEqualTo(lostCommits == 0);
+            assertThat(sim.tags("db1")).doesNotContainKey(LostTransactions.INTACT_TAG);
         });
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
@@ -31,10 +32,19 @@ final class ReusedGtidTags {
         for (ClusterView cluster : fleet.clusters()) {
             for (Diagnosis diagnosis : cluster.diagnoses()) {
                 addChanges(diagnosis, changes);
+                intactRestartChange(diagnosis, cluster, history).ifPresent(changes::add);
             }
             for (Member member : cluster.topology().members()) {
                 if (LostTransactions.isTaggedWithReusedGtids(member) && isObsolete(member, cluster, history)) {
                     changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
+                }
+                if (member.annotations().tags().containsKey(LostTransactions.INTACT_TAG)
+                        && !isBeingReplaced(member.key(), history)
+                        && history.serverStatuses()
+                                .of(member.key())
+                                .filter(ServerStatus::isUnresolved)
+                                .isEmpty()) {
+                    changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.INTACT_TAG));
                 }
             }
         }
@@ -62,6 +72,27 @@ final class ReusedGtidTags {
                     .reusedGtids()
                     .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
         }
+    }
+
+    /** The replicas may fetch a restarted primary's new commits before its failover freezes them. Those are no reused GTIDs. */
+    private static Optional<MetadataChange> intactRestartChange(
+            Diagnosis diagnosis, ClusterView cluster, RecoveryHistory history) {
+        Member server = diagnosis.facts().member();
+        InstanceKey key = server.key();
+        if (!isBeingReplaced(key, history)
+                || LostTransactions.isTaggedAsIntact(server)
+                || !diagnosis.facts().hasRestartedIntact(cluster.topology().replicasOf(key))) {
+            return Optional.empty();
+        }
+        return server.instance()
+                .flatMap(instance -> instance.gtid().binlogStart())
+                .map(start -> new MetadataChange.PutTag(key, LostTransactions.INTACT_TAG, start.id()));
+    }
+
+    private static boolean isBeingReplaced(InstanceKey server, RecoveryHistory history) {
+        return history.running().stream()
+                .anyMatch(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                        && recovery.failure().key().equals(server));
     }
 
     /** A replica that returns after the failover connects to the fenced server by itself. */

@@ -64,6 +64,7 @@ public enum Condition {
             PrimaryRole.TAG,
             ReservedTags.WAS_WRITABLE_TAG,
             LostCommits.TAG,
+            LostTransactions.INTACT_TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,

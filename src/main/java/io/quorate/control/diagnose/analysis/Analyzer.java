@@ -63,6 +63,9 @@ public final class Analyzer {
                             .filter(Analyzer::hasFindings)
                             .or(() -> facts.writeProbeObstacle()
                                     .map(error -> factsOnly(facts, "The write probe cannot run")))
+                            .or(() -> facts.hasRestartedIntact(topology.replicasOf(member.key()))
+                                    ? Optional.of(factsOnly(facts, "The server has restarted"))
+                                    : Optional.empty())
                             .ifPresent(diagnoses::add);
                 } else if (facts.areCommitsBlocked()) {
                     diagnoses.add(factsOnly(facts, "The server has no replicas"));

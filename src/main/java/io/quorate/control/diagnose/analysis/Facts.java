@@ -303,6 +303,14 @@ public final class Facts {
         return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
     }
 
+    /** Whether the server has just restarted, with every transaction that these replicas of it had received. */
+    public boolean hasRestartedIntact(List<Member> replicas) {
+        return member.instance()
+                .filter(server ->
+                        memory.sourceHistory().lostTransactionTracker().isIntact(server, replicas))
+                .isPresent();
+    }
+
     public int depth() {
         return member.depth();
     }

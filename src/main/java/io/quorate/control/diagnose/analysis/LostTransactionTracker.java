@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.analysis;
 
+import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -8,8 +9,10 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +25,17 @@ import java.util.stream.Collectors;
  *
  * @param receivedAtDisconnect what each replica had received when it lost the connection to its source; kept until the
  *     source is probed again
+ * @param survivedRestarts for a replica whose source has restarted without losing any of its transactions, that restart
  */
 record LostTransactionTracker(
         Map<InstanceKey, ReceivedTransactions> receivedAtDisconnect,
-        Map<InstanceKey, AffectedReplica> affectedReplicas) {
+        Map<InstanceKey, AffectedReplica> affectedReplicas,
+        Map<InstanceKey, BinlogStart> survivedRestarts) {
 
-    static final LostTransactionTracker NONE = new LostTransactionTracker(Map.of(), Map.of());
+    /** Long enough to tag a primary that restarts during its failover. */
+    private static final Duration RESTART_MEMORY = Duration.ofMinutes(1);
+
+    static final LostTransactionTracker NONE = new LostTransactionTracker(Map.of(), Map.of(), Map.of());
 
     /**
      * A replica that holds transactions which its primary lost.
@@ -47,9 +55,13 @@ record LostTransactionTracker(
     LostTransactionTracker updatedWith(Topology topology) {
         Map<InstanceKey, ReceivedTransactions> retainedSnapshots = new HashMap<>();
         Map<InstanceKey, AffectedReplica> updatedReplicas = new HashMap<>();
+        Map<InstanceKey, BinlogStart> survived = new HashMap<>();
         for (Member replica : topology.members()) {
             InstanceKey key = replica.key();
             Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
+            if (receivedTransactions.isPresent() || survivedRestarts.containsKey(key) || !replica.isReplicating()) {
+                survivedRestart(replica, receivedTransactions, topology).ifPresent(start -> survived.put(key, start));
+            }
             if ((receivedTransactions.isEmpty() && !affectedReplicas.containsKey(key))
                     || ReplicationGap.fromTag(replica.annotations()).isPresent()) {
                 continue;
@@ -62,9 +74,39 @@ record LostTransactionTracker(
                     .filter(snapshot -> isStillNeeded(snapshot, replica, topology))
                     .ifPresent(snapshot -> retainedSnapshots.put(key, snapshot));
         }
-        return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty()
+        return retainedSnapshots.isEmpty() && updatedReplicas.isEmpty() && survived.isEmpty()
                 ? NONE
-                : new LostTransactionTracker(retainedSnapshots, updatedReplicas);
+                : new LostTransactionTracker(retainedSnapshots, updatedReplicas, survived);
+    }
+
+    /** Whether the primary's latest restart is known to have lost nothing that one of these replicas had received. */
+    boolean isIntact(Instance primary, List<Member> replicas) {
+        BinlogStart start = primary.gtid().binlogStart().orElse(null);
+        return start != null
+                && !replicas.isEmpty()
+                && replicas.stream()
+                        .allMatch(replica -> start.equals(survivedRestarts.get(replica.key()))
+                                && !affectedReplicas.containsKey(replica.key()));
+    }
+
+    private Optional<BinlogStart> survivedRestart(
+            Member replica, Optional<ReceivedTransactions> snapshot, Topology topology) {
+        Member source = topology.sourceOf(replica.key()).orElse(null);
+        Instance primary = source == null ? null : source.instance().orElse(null);
+        if (source == null || primary == null || primary.uptime().compareTo(RESTART_MEMORY) > 0) {
+            return Optional.empty();
+        }
+        Optional<Instant> probedAt = source.observation().lastChecked().filter(time -> source.isLastCheckValid());
+        return primary.gtid()
+                .binlogStart()
+                .filter(start -> start.equals(survivedRestarts.get(replica.key()))
+                        || probedAt.filter(time ->
+                                        LostTransactions.isUnaffectedByRestart(replica.observation(), primary, time)
+                                                || snapshot.filter(received -> received.source()
+                                                                        .equals(source.key())
+                                                                && received.haveSurvivedOn(primary, time))
+                                                        .isPresent())
+                                .isPresent());
     }
 
     /** The primaries that lost transactions which one of their replicas still holds. */
