@@ -208,7 +208,7 @@ public final class FenceRules {
         return facts.observations().values().stream()
                 .filter(observation -> observation.upstream().equals(Optional.of(status.primary())))
                 .map(Observation::key)
-                .filter(facts.state().fleet().known()::contains);
+                .filter(key -> facts.state().fleet().known().contains(key));
     }
 
     /**
