@@ -340,7 +340,7 @@ final class HarmCheck {
     /** A stalled primary is replaced early only if the successor can commit, unless another fault intervenes. */
     private boolean couldSuccessorCommitAtStart(RecoveryRecord failover) {
         long startNanos = Invariants.toSimulatedNanos(failover.startedAt());
-        return cluster.isOrWasLossless()
+        return (cluster.isOrWasLossless() || cluster.hasLosslessOptionFiles())
                 && (failover.result()
                                 .filter(RecoveryRecord.Result::isSuccessful)
                                 .isPresent()

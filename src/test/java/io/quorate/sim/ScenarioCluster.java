@@ -177,6 +177,13 @@ final class ScenarioCluster {
         return hasBeenLossless || checked.isLossless();
     }
 
+    /** Whether the option files set up a semi-sync that does not fall back. */
+    boolean hasLosslessOptionFiles() {
+        return plan.semiSyncTimeout()
+                .filter(timeout -> timeout.compareTo(Duration.ofHours(1)) >= 0)
+                .isPresent();
+    }
+
     /** Whether Quorate may have set up semi-sync, and no longer manages it. */
     boolean hasLeftoverSemiSync() {
         return hasBeenLossless && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged");
