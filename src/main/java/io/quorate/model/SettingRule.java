@@ -39,6 +39,13 @@ public enum SettingRule {
         this.reason = reason;
     }
 
+    /** Whether the settings are known to follow the rules of {@link #DURABILITY}. */
+    public static boolean syncsEveryCommit(ServerSettings settings) {
+        return DURABILITY.stream()
+                .allMatch(rule ->
+                        settings.value(rule.variable()).filter(rule::accepts).isPresent());
+    }
+
     /** The name in {@link ServerSettings}. */
     public String variable() {
         return name().toLowerCase(Locale.ROOT);

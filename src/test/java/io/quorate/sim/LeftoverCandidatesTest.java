@@ -579,4 +579,32 @@ class LeftoverCandidatesTest {
             assertThat(sim.tags("db1")).doesNotContainKey(LostTransactions.INTACT_TAG);
         });
     }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true", "MYSQL, false", "MARIADB, true"})
+    void anUnreachableReplicaLeavesThatRestartInDoubtUnlessThePrimarySyncsItsCommits(Flavor flavor, boolean syncs) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").setDurable(syncs);
+            sim.server("db2").setConnectRetry(Duration.ofSeconds(1));
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
+            script.start();
+            script.commit("db1");
+            sim.faults().kill("db3");
+            sim.sleep(SEVERAL_PROBES);
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults().kill("db1");
+            sim.sleep(Duration.ofMillis(500));
+
+            sim.faults().restart("db1", /* isWritable= */ true, /* lostTransactions= */ 0);
+            script.commit("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReplicating()).isEqualTo(syncs);
+        });
+    }
 }

@@ -7,6 +7,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
+import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -79,14 +81,20 @@ record LostTransactionTracker(
                 : new LostTransactionTracker(retainedSnapshots, updatedReplicas, survived);
     }
 
-    /** Whether the primary's latest restart is known to have lost nothing that one of these replicas had received. */
+    /**
+     * Whether the primary's latest restart is known to have lost nothing that one of these replicas had received. A primary
+     * that syncs every commit sends none before it is durable, so an unreachable replica need not confirm that.
+     */
     boolean isIntact(Instance primary, List<Member> replicas) {
         BinlogStart start = primary.gtid().binlogStart().orElse(null);
-        return start != null
-                && !replicas.isEmpty()
-                && replicas.stream()
-                        .allMatch(replica -> start.equals(survivedRestarts.get(replica.key()))
-                                && !affectedReplicas.containsKey(replica.key()));
+        if (start == null || survivedRestarts.isEmpty()) {
+            return false;
+        }
+        Predicate<Member> confirms = replica -> start.equals(survivedRestarts.get(replica.key()));
+        boolean syncs = SettingRule.syncsEveryCommit(primary.settings());
+        return replicas.stream().anyMatch(confirms)
+                && replicas.stream().allMatch(confirms.or(replica -> syncs && !replica.isLastCheckValid()))
+                && replicas.stream().noneMatch(replica -> affectedReplicas.containsKey(replica.key()));
     }
 
     private Optional<BinlogStart> survivedRestart(

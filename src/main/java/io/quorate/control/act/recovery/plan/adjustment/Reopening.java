@@ -36,12 +36,7 @@ record Reopening(InstanceKey key) implements Adjustment {
             return Optional.of(
                     key + " was not set read-only by a restart; RecoverNonWriteableMaster enables its recovery");
         }
-        boolean syncsCommits = SettingRule.DURABILITY.stream()
-                .allMatch(rule -> primary.settings()
-                        .value(rule.variable())
-                        .filter(rule::accepts)
-                        .isPresent());
-        if (syncsCommits) {
+        if (SettingRule.syncsEveryCommit(primary.settings())) {
             return Optional.empty();
         }
         return planContext.replicasOf(key).stream()
