@@ -136,6 +136,29 @@ public final class LostTransactions {
     }
 
     /**
+     * Returns the transactions that a read-only primary has lost, and that a server anywhere below it holds. Empty once the
+     * primary has written anything since its start, or if the other server's probe is the later one.
+     */
+    public static Optional<GtidSet> lostByReadOnlyPrimary(Observation primary, Observation replica) {
+        boolean isPrimaryProbedLater = primary.lastSeen()
+                .flatMap(primaryAt -> replica.lastSeen()
+                        .map(replicaAt -> replicaAt.plus(replica.latency()).isBefore(primaryAt)))
+                .orElse(false);
+        return primary.instance()
+                .filter(server -> isPrimaryProbedLater
+                        && server.isReadOnly()
+                        && !server.isReplica()
+                        && server.semiSync().waitingCommits() == 0)
+                .filter(server -> server.gtid()
+                        .executed()
+                        .filter(executed -> missingAtStart(server, executed).isEmpty())
+                        .isPresent())
+                .flatMap(server -> replica.instance()
+                        .flatMap(LostTransactions::receivedGtids)
+                        .flatMap(received -> missingAtStart(server, received)));
+    }
+
+    /**
      * Whether a primary has restarted during its failover without transactions of a candidate that has no source. Its GTIDs
      * may hide that by now.
      */

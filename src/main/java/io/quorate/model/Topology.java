@@ -227,6 +227,13 @@ public final class Topology {
         return index == null ? List.of() : replicas.get(index);
     }
 
+    /** The direct and indirect replicas. */
+    public List<Member> serversBelow(InstanceKey key) {
+        return members().stream()
+                .filter(member -> !member.key().equals(key) && isAncestor(key, member.key()))
+                .toList();
+    }
+
     public Optional<Member> sourceOf(InstanceKey key) {
         Integer index = shape.indexByKey.get(key);
         int source = index == null ? Shape.NO_SOURCE : shape.sourceIndexes[index];

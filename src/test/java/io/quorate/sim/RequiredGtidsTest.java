@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
+import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PromotionRule;
@@ -228,6 +229,31 @@ class RequiredGtidsTest {
 
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aPrimaryStaysReadOnlyWhileOnlyAnIndirectReplicaHoldsItsLostCommit(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            sim.faults().stopReplica("db3");
+            Write write = script.commit("db1");
+            sim.await("the row on db4", () -> sim.server("db4").hasRowOf(write));
+            sim.faults().stopReplica("db4");
+
+            sim.faults().kill("db2");
+            script.restart("db1", /* isWritable= */ false, 1);
+            sim.faults().restart("db2", /* isWritable= */ false, 1);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofMinutes(1)))
+                    .isFalse();
+            assertThat(sim.cluster("db1").diagnoses())
+                    .anyMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
         });
     }
 }

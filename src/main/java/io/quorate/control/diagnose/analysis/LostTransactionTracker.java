@@ -58,17 +58,19 @@ record LostTransactionTracker(
         Map<InstanceKey, ReceivedTransactions> retainedSnapshots = new HashMap<>();
         Map<InstanceKey, AffectedReplica> updatedReplicas = new HashMap<>();
         Map<InstanceKey, BinlogStart> survived = new HashMap<>();
+        Map<InstanceKey, AffectedReplica> belowReadOnlyPrimaries = detectLossesOfReadOnlyPrimaries(topology);
         for (Member replica : topology.members()) {
             InstanceKey key = replica.key();
+            AffectedReplica known = affectedReplicas.getOrDefault(key, belowReadOnlyPrimaries.get(key));
             Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
             if (receivedTransactions.isPresent() || survivedRestarts.containsKey(key) || !replica.isReplicating()) {
                 survivedRestart(replica, receivedTransactions, topology).ifPresent(start -> survived.put(key, start));
             }
-            if ((receivedTransactions.isEmpty() && !affectedReplicas.containsKey(key))
+            if ((receivedTransactions.isEmpty() && known == null)
                     || ReplicationGap.fromTag(replica.annotations()).isPresent()) {
                 continue;
             }
-            Optional.ofNullable(affectedReplicas.get(key))
+            Optional.ofNullable(known)
                     .or(() -> receivedTransactions.flatMap(snapshot -> detectLoss(snapshot, topology)))
                     .flatMap(affected -> refresh(affected, replica, topology))
                     .ifPresent(affected -> updatedReplicas.put(key, affected));
@@ -171,6 +173,25 @@ record LostTransactionTracker(
                 .flatMap(server -> snapshot.lostBy(server, probedAt.orElseThrow()))
                 .map(lostGtids -> new AffectedReplica(
                         snapshot.source(), lostGtids, probedAt.orElseThrow(), Optional.empty(), false));
+    }
+
+    /** Covers the replicas that have no connection to the primary to lose: stopped and indirect ones. */
+    private static Map<InstanceKey, AffectedReplica> detectLossesOfReadOnlyPrimaries(Topology topology) {
+        Map<InstanceKey, AffectedReplica> affected = new HashMap<>();
+        for (Member primary : topology.roots()) {
+            if (!primary.isLastCheckValid()
+                    || primary.instance().filter(Instance::isReadOnly).isEmpty()) {
+                continue;
+            }
+            Instant probedAt = primary.observation().lastChecked().orElseThrow();
+            for (Member replica : topology.serversBelow(primary.key())) {
+                LostTransactions.lostByReadOnlyPrimary(primary.observation(), replica.observation())
+                        .map(lost -> new AffectedReplica(
+                                primary.key(), lost, probedAt, Optional.empty(), /* hasDiverged= */ false))
+                        .ifPresent(entry -> affected.put(replica.key(), entry));
+            }
+        }
+        return affected;
     }
 
     /**

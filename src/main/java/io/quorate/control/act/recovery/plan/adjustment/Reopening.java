@@ -39,7 +39,7 @@ record Reopening(InstanceKey key) implements Adjustment {
         if (SettingRule.syncsEveryCommit(primary.settings())) {
             return Optional.empty();
         }
-        return planContext.replicasOf(key).stream()
+        return planContext.topology().serversBelow(key).stream()
                 .filter(replica -> !replica.isLastCheckValid())
                 .findFirst()
                 .map(replica -> key + " does not sync every commit, so the unreachable " + replica.key()

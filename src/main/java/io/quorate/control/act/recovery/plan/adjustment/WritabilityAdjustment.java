@@ -43,7 +43,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     public List<InstanceKey> serversToProbe(Topology knownTopology) {
         return Stream.concat(
                         Stream.of(key),
-                        knownTopology.replicasOf(key).stream()
+                        knownTopology.serversBelow(key).stream()
                                 .filter(Member::isLastCheckValid)
                                 .map(Member::key))
                 .toList();
@@ -86,7 +86,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
         // Do not look for lost transactions while commits wait for a semi-sync acknowledgement. Such a commit reaches a
         // replica before it appears in the primary's executed GTIDs, and would look like a lost transaction.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
-            Optional<String> loss = planContext.replicasOf(key).stream()
+            Optional<String> loss = planContext.topology().serversBelow(key).stream()
                     .flatMap(replica -> replica
                             .instance()
                             .flatMap(other -> describeLoss(
