@@ -41,7 +41,7 @@ final class ObservedRun {
                 SimServer target =
                         server == period.primary ? firstPrimary : server == firstPrimary ? period.primary : server;
                 List<OutagePeriod> ofTarget = replayed.computeIfAbsent(target, unused -> new ArrayList<>());
-                if (ofTarget.stream().anyMatch(other -> hidesDataLoss(period, other) || hidesDataLoss(other, period))) {
+                if (ofTarget.stream().anyMatch(other -> hidesRestart(period, other) || hidesRestart(other, period))) {
                     return false;
                 }
                 ofTarget.add(period);
@@ -75,9 +75,13 @@ final class ObservedRun {
         return canCommit.get();
     }
 
-    /** Faults of two servers can hit the same one in the replay. The later then ends the earlier, which loses nothing. */
-    private static boolean hidesDataLoss(OutagePeriod later, OutagePeriod earlier) {
-        return earlier.lostTransactions > 0
+    /**
+     * Faults of two servers can hit the same one in the replay. The later then ends the earlier, which loses nothing and
+     * leaves no server read-only.
+     */
+    private static boolean hidesRestart(OutagePeriod later, OutagePeriod earlier) {
+        boolean restartsReadOnly = earlier.outage.needsRestart() && !earlier.restartsWritable;
+        return (earlier.lostTransactions > 0 || (restartsReadOnly && later.restartsWritable))
                 && later.startNanos >= earlier.startNanos
                 && later.startNanos < earlier.endNanos;
     }
