@@ -5,6 +5,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -58,6 +59,7 @@ final class ReadinessCheck {
                 && cluster.checked().servers().stream()
                         .anyMatch(server -> server.isApplierBroken()
                                 || server.isDelayed()
+                                || simulation.tags(server.name()).containsKey(IncompleteData.TAG)
                                 || simulation.faults().hasErrantTransactions(server));
         simulation.traceSetup("readiness of " + primary + ": " + forecast.state() + ", " + forecast.description()
                 + ", obstacle " + forecast.obstacle().orElse(null) + ", maxLoss "
