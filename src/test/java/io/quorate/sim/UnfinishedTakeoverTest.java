@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
@@ -231,6 +232,34 @@ class UnfinishedTakeoverTest {
             assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, Duration.ofSeconds(2)))
                     .isTrue();
             assertThat(sim.recoveries().get(0).isRunning()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryThatReturnsWritableWhileItIsAttachedAcknowledgesNothing(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.servers().forEach(SimServer::enableSemiSyncReplica);
+            script.start();
+            List<Write> lateWrites = new ArrayList<>();
+            sim.faults().beforeStatement(RoleChangeScript.on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().kill("db1");
+                sim.faults().runAfter(Duration.ofNanos(1), () -> sim.network().cut("db1", "db3"));
+            });
+            sim.faults().beforeStatement(RoleChangeScript.on("db2", Kind.RESET_REPLICATION), () -> {
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+                lateWrites.add(sim.network().addClient("late").write(sim.server("db1")));
+            });
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(lateWrites).singleElement().matches(write -> !write.isAcknowledged());
+            assertThat(sim.server("db1").isReplicating()).isFalse();
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
         });
     }
 }

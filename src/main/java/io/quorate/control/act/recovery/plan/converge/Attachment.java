@@ -83,6 +83,10 @@ final class Attachment {
             return entry.threads().io() ? rejoin() : new NeedsOperator("it is to stay stopped; attach it manually");
         }
         Optional<Instance> target = input.others().probe(wanted);
+        if (input.others().hasRestartedSinceRecovery(server)
+                && target.filter(this::lacksWritesOfServer).isPresent()) {
+            return new NeedsOperator("it has restarted, and has transactions that " + wanted + " lacks");
+        }
         List<Step> steps = new ArrayList<>(
                 List.of(new Step.StopReplication(key, channel.get().name(), Step.Threads.BOTH)));
         if (!hasAccount(server)
@@ -96,6 +100,14 @@ final class Attachment {
                         .isPresent()
                 ? Run.of(steps, /* isLast= */ true)
                 : new ThreadStart(input).after(steps, channel.get().name(), wanted);
+    }
+
+    private boolean lacksWritesOfServer(Instance target) {
+        return server.gtid()
+                .executed()
+                .map(executed -> UnreplicatedTransactions.writtenBy(executed, server.serverUuid(), server.serverId()))
+                .flatMap(own -> target.gtid().executed().map(held -> !held.contains(own)))
+                .orElse(false);
     }
 
     private List<Step> demotionSteps(Optional<Instance> target) {

@@ -74,6 +74,7 @@ final class PlannedTakeover implements Procedure {
 
     private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
+    private boolean isPrimarySilent;
 
     /**
      * The deadline of the write outage, which starts with the statement that sets the primary read-only; null before
@@ -421,7 +422,9 @@ final class PlannedTakeover implements Procedure {
         if (!isComplete) {
             convergence.leaveOldPrimaryOut("it has transactions that " + plan.target() + " lacks");
         }
-        Plan attachment = isComplete ? plan.attachOldPrimary(cutover.targetBinlogEnd()) : Plan.EMPTY;
+        // A server that was silent may have restarted writable. Convergence reads it before it changes anything.
+        boolean isPlanValid = isComplete && !(plan.isByGtid() && (isPrimarySilent || convergence.hasOldPrimaryFailed()));
+        Plan attachment = isPlanValid ? plan.attachOldPrimary(cutover.targetBinlogEnd()) : Plan.EMPTY;
         convergence.attachOthers(List.of(attachment, plan.movesAfterSwitch()));
         runner.runAndReport(plan.events().enablePlan());
         return convergence.result(plan.recoveryMethodName(), tasks.await(coordinates));
@@ -438,6 +441,7 @@ final class PlannedTakeover implements Procedure {
                     .executed();
         } catch (ServerException | TimeoutException e) {
             // An old primary that fails now must not keep the takeover from finishing.
+            isPrimarySilent = true;
             return true;
         }
         if (plan.isByGtid()

@@ -54,6 +54,7 @@ final class TakeoverConvergence {
 
     private CompletionStage<List<String>> proxyFailures = CompletableFuture.completedFuture(List.of());
     private @Nullable Topology probed;
+    private boolean hasOldPrimaryFailed;
 
     /** @param probe reads the takeover's servers; called only if one of them has to converge */
     TakeoverConvergence(
@@ -82,7 +83,8 @@ final class TakeoverConvergence {
         PlanReport report = context.run(planned);
         runner.addParticipants(report);
         report.failures().forEach(steps -> failedSteps.put(steps.key(), steps.describeState()));
-        if (failedSteps.remove(primary) != null) {
+        hasOldPrimaryFailed = failedSteps.remove(primary) != null;
+        if (hasOldPrimaryFailed) {
             // These steps give the old primary the replication account, which only this node still knows.
             runner.runAndReport(planned.restrictTo(primary::equals));
         }
@@ -94,6 +96,11 @@ final class TakeoverConvergence {
         if (!converge(target::equals).isComplete()) {
             context.propose(changes.forAttachedTarget(target));
         }
+    }
+
+    /** Whether a step of {@link #disconnectTarget} has failed on the old primary. */
+    boolean hasOldPrimaryFailed() {
+        return hasOldPrimaryFailed;
     }
 
     /** The old primary then needs a rejoin, which compares its transactions with the target's. */
