@@ -178,4 +178,32 @@ class RestartedCandidateTest {
             script.awaitCluster("db2");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailoverThatReplacesItsPublishedCandidateSurvivesAnotherLeadersDeath(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            Faults faults = sim.faults();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            faults.beforeStatement(RoleChangeScript.on("db2", Kind.MAKE_WRITABLE), () -> {
+                faults.beginOutage("db3", Faults.Outage.CUT_FROM_NODES);
+                faults.runAfter(Duration.ofMillis(500), () -> {
+                    faults.crashLeader(Duration.ofSeconds(1));
+                    script.restart("db2", /* isWritable= */ false, 1);
+                    faults.endOutage("db3");
+                    faults.beforeStatement(
+                            statement -> statement.server().name().equals("db3")
+                                    && statement.text().contains("IO_THREAD"),
+                            script::crashLeader);
+                });
+            });
+
+            faults.kill("db1");
+
+            sim.await("db3 to be writable", sim.server("db3")::isWritable);
+            assertThat(sim.server("db2").isReadOnly()).isTrue();
+        });
+    }
 }

@@ -9,12 +9,14 @@ import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryOutcome.NotAttempted;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.DetectionRecord;
+import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -142,12 +144,26 @@ final class Registration {
                 predecessor.isPresent() ? Map.of() : history.serverStatuses().byKey(),
                 services.log().state()::intentOf);
         return RecoveryGate.checks(
-                failure,
-                Adjustment.startRule(kind, failure, request.topology(), context.policy(), now),
-                request.topology(),
-                state,
-                request.isForced(),
-                now);
+                        failure,
+                        Adjustment.startRule(kind, failure, request.topology(), context.policy(), now),
+                        request.topology(),
+                        state,
+                        request.isForced(),
+                        now)
+                .stream()
+                .filter(check -> !(check.gate() == Gate.DOWNTIME && isDowntimedByPredecessor(now)))
+                .toList();
+    }
+
+    /** A failover begins that downtime with its first promotion, and may have had to choose another candidate since. */
+    private boolean isDowntimedByPredecessor(Instant now) {
+        return request.predecessor().isPresent()
+                && request.topology().downtimeAt(now).isEmpty()
+                && request.topology()
+                        .member(failure.key())
+                        .flatMap(server -> server.annotations().ownDowntimeAt(now))
+                        .filter(Downtime::isLostInRecovery)
+                        .isPresent();
     }
 
     /** The ID of the server's latest detection, or 0 if that detection has been purged. */
