@@ -18,6 +18,8 @@ record ManualChanges(Simulation sim, Dice dice, ScenarioCluster cluster) {
         if (!dice.oneIn(3)
                 || replicas.size() < 2
                 || !primary.isWritable()
+                // STOP REPLICA would wait for an applier that the server's own semi-sync setting blocks.
+                || replicas.stream().anyMatch(replica -> replica.waitingCommits() > 0)
                 || cluster.checked().hasTampering()) {
             return;
         }
