@@ -24,6 +24,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
@@ -196,11 +197,18 @@ public final class SettingsAdjustment implements Procedure {
         boolean areFencesEnforced =
                 context.services().policies().of(topology.name()).values().get(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS)
                         > 0;
-        return topology.members().stream()
+        Stream<InstanceKey> members = topology.members().stream()
                 .filter(member -> FormerPrimaries.isKeptReadOnly(state, member.observation()))
-                .filter(member -> areFencesEnforced)
-                .map(Member::key)
-                .toList();
+                .map(Member::key);
+        // A takeover may have attached such a server after its last probe.
+        Stream<InstanceKey> leftBehind = state.recoveries()
+                .serverStatuses()
+                .findByPrimary(primary)
+                .filter(status -> status.isLeftBehind() && status.role() != ServerStatus.Role.REPLICA)
+                .map(ServerStatus::key)
+                .filter(key ->
+                        topology.member(key).isEmpty() && state.fleet().known().contains(key));
+        return areFencesEnforced ? Stream.concat(members, leftBehind).toList() : List.of();
     }
 
     private Optional<GtidSet> requiredGtids(Topology probedTopology) {
