@@ -206,14 +206,15 @@ final class HarmCheck {
                         .isPresent();
     }
 
-    /** Only a person may choose between the transactions that a primary has lost and those that it has taken since. */
+    /** Only a person may open a primary that has lost transactions, or choose between them and those that it has taken since. */
     private boolean isPrimaryBehindItsReplicas() {
         SimServer primary = cluster.primary();
         return faults.hasLostData(primary)
                 && hasCriticalFinding()
-                && checked.servers().stream()
-                        .anyMatch(server -> server.isRejectedBySource()
-                                && !primary.heldWrites().containsAll(server.heldWrites()));
+                && (primary.isReadOnly()
+                        || checked.servers().stream()
+                                .anyMatch(server -> server.isRejectedBySource()
+                                        && !primary.heldWrites().containsAll(server.heldWrites())));
     }
 
     /** A candidate took writes while it was out of reach. Only a person may give them up. */
