@@ -13,6 +13,7 @@ import java.util.Optional;
 final class ReadinessText {
 
     private static final int STATE_WIDTH = 11;
+    private static final int OUTCOME_WIDTH = 16;
     private static final String REMEDY_LABEL = "do: ";
     private static final String NO_CLUSTERS = "no cluster is known yet";
 
@@ -147,6 +148,7 @@ final class ReadinessText {
                                     : "replaced after " + waitMillis / 1000.0 + " s at the earliest; ")
                             + stall.path("reason").asText()));
         }
+        addSurvival(lines, response.path("survival"));
         if (!response.path("primary").isNull()) {
             lines.add("");
             lines.addAll(forecasts.lines(response.path("primary")));
@@ -156,6 +158,39 @@ final class ReadinessText {
             lines.add("");
             lines.addAll(forecasts.lines(intermediateSource));
         }
+    }
+
+    private void addSurvival(List<String> lines, JsonNode failures) {
+        if (failures.isEmpty()) {
+            return;
+        }
+        lines.add("");
+        lines.add("If these fail together:");
+        for (JsonNode failure : failures) {
+            String outcome = failure.path("outcome").asText();
+            boolean isAutomatic = outcome.equals("automatic");
+            String label = outcome.equals("needs_operator") ? "needs a person" : outcome.replace('_', ' ');
+            lines.add("  " + style.paint(label, isAutomatic ? Tone.GOOD : Tone.WARNING)
+                    + " ".repeat(Math.max(1, OUTCOME_WIDTH - label.length())) + describeParts(failure));
+            String indent = " ".repeat(2 + OUTCOME_WIDTH);
+            if (!isAutomatic || failure.hasNonNull("remedy")) {
+                lines.addAll(Paragraph.lines(indent, failure.path("reason").asText()));
+            }
+            if (failure.hasNonNull("remedy")) {
+                lines.addAll(Paragraph.lines(
+                        indent + REMEDY_LABEL, failure.path("remedy").asText()));
+            }
+        }
+    }
+
+    private static String describeParts(JsonNode failure) {
+        List<String> parts = new ArrayList<>();
+        failure.path("servers").forEach(server -> parts.add(server.asText()));
+        failure.path("nodes").forEach(node -> parts.add("node " + node.asText()));
+        return (failure.hasNonNull("dataCenter")
+                        ? "data center " + failure.path("dataCenter").asText() + ": "
+                        : "")
+                + String.join(", ", parts);
     }
 
     private void addSteps(List<String> lines, JsonNode steps) {

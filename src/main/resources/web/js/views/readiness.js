@@ -26,6 +26,13 @@ const RESULTS = {
     not_reached: ["info", "Not reached"],
 };
 
+/** @type {Record<string, [string, string]>} */
+const OUTCOMES = {
+    automatic: ["ok", "Automatic"],
+    needs_operator: ["warning", "Needs a person"],
+    loses_commits: ["warning", "Loses commits"],
+};
+
 /** @type {(actions: Actions) => Map<string, Json>} */
 export function readinessByCluster(actions) {
     /** @type {Json[]} */
@@ -74,7 +81,7 @@ export function readinessTab(state, cluster, actions) {
     return [
         doubt
             ? callout("failing", `${doubt} The checks below do not take this into account.`)
-            : loaded(readiness, ({ summary }) => summaryView(summary)),
+            : loaded(readiness, ({ summary, survival }) => [summaryView(summary), survivalView(survival ?? [])]),
         loaded(actions.load(path`clusters/${cluster.name}/why`), (why) => [
             remarksView(why),
             why.votes?.map(tallyView),
@@ -118,6 +125,31 @@ function summaryView({ state, sentence, remedy, risk, stall, warnings, lastDrill
         ]),
         warnings.length > 0 && callout("warning", bullets(warnings.map((/** @type {Json} */ w) => w.sentence))),
     ];
+}
+
+/** @param {Json} failure */
+function failedParts({ dataCenter, servers, nodes }) {
+    const parts = [...servers, ...nodes.map((/** @type {string} */ node) => `node ${node}`)].join(", ");
+    return dataCenter ? `Data center ${dataCenter}: ${parts}` : parts;
+}
+
+/** @param {Json[]} failures */
+function survivalView(failures) {
+    return (
+        failures.length > 0 &&
+        section(
+            "What the cluster survives",
+            table(
+                "combined failures",
+                [
+                    ["Failure", failedParts],
+                    ["Outcome", (f) => h("span", { "data-outcome": f.outcome }, status(...OUTCOMES[f.outcome]))],
+                    ["Reason", (f) => [inOwnTime(f.reason), f.remedy && h("pre", null, f.remedy)]],
+                ],
+                failures,
+            ),
+        )
+    );
 }
 
 /** @param {Json} failure */

@@ -14,6 +14,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.audit.AuditTrail;
 import io.quorate.consensus.log.Leadership;
+import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
@@ -249,7 +250,15 @@ public final class SimNode {
                 .orElseThrow();
     }
 
+    List<Survival> survival(ClusterView cluster, NodesReport nodes) {
+        return liveReadiness(nodes).survival(cluster);
+    }
+
     private LiveReadiness liveReadiness() {
+        return liveReadiness(NodesReport.NONE);
+    }
+
+    private LiveReadiness liveReadiness(NodesReport nodes) {
         return new LiveReadiness(
                 readModel,
                 cluster -> {
@@ -257,7 +266,7 @@ public final class SimNode {
                     return rules(policy.recovery(), policy.analysis());
                 },
                 () -> ConfiguredFilters.NONE,
-                () -> NodesReport.NONE,
+                () -> nodes,
                 tasks);
     }
 

@@ -13,6 +13,8 @@ import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.Survival;
+import io.quorate.control.act.recovery.plan.readiness.SurvivalForecast;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.control.diagnose.supervision.GroupMembers;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -121,6 +123,14 @@ public final class LiveReadiness implements ReadinessQueries {
                 ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
                         .withLastDrill(cluster.id().map(lastDrills()::get).map(DrillReportDocument::of))
                         .withNodes(health));
+    }
+
+    @Override
+    public List<Survival> survival(ClusterView cluster) {
+        Optional<Defect> leaderDefect = LeaderHealth.defect(health());
+        return SurvivalForecast.of(
+                evaluator(readModel.view(), cluster, nodesReport(), clock.instant()),
+                readiness -> LeaderHealth.applyTo(leaderDefect, readiness));
     }
 
     private Map<String, LastDrill> lastDrills() {

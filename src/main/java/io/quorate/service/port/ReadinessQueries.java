@@ -1,6 +1,7 @@
 package io.quorate.service.port;
 
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -43,6 +44,11 @@ public interface ReadinessQueries {
      * monitors no servers.
      */
     Optional<ReadinessDocument> readiness(ClusterView cluster);
+
+    /** Which combined failures the cluster would survive. Plans a failover for each, so it costs more than {@link #readiness}. */
+    default List<Survival> survival(ClusterView cluster) {
+        return List.of();
+    }
 
     /** Why the cluster is or is not being recovered. Empty on a node that monitors no servers. */
     Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster);

@@ -74,7 +74,8 @@ final class ReadinessResource {
                                 call,
                                 (queries, cluster) -> queries.readiness(cluster)
                                         .map(document -> document.withRemedyOf(
-                                                ports.findings().ofCluster(cluster))))),
+                                                        ports.findings().ofCluster(cluster))
+                                                .withSurvival(queries.survival(cluster))))),
                 Endpoint.get(
                                 "clusters/:cluster/rename-effects",
                                 "The configured entries that a cluster would lose with another alias")

@@ -9,6 +9,7 @@ import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.control.act.recovery.plan.readiness.Warning;
 import io.quorate.control.diagnose.analysis.StallPolicy;
@@ -29,7 +30,11 @@ public record ReadinessDocument(
         Optional<RecoveryForecastDocument> primary,
 
         @ApiDoc("The predictions for intermediate sources.") List<RecoveryForecastDocument> intermediates,
-        @ApiDoc("Null on a node that monitors no servers.") Optional<ReadinessNodes> nodes) {
+        @ApiDoc("Null on a node that monitors no servers.") Optional<ReadinessNodes> nodes,
+
+        @ApiDoc(
+                "The outcome of each combined failure; empty while the primary is unreachable, and for co-primaries and replication groups.")
+        List<SurvivalDocument> survival) {
 
     @ApiDoc("A summary of a cluster's failover readiness.")
     public record ReadinessSummary(
@@ -250,19 +255,29 @@ public record ReadinessDocument(
                 readiness.sourceForecasts().stream()
                         .map(source -> RecoveryForecastDocument.of(source, stepRenderer.apply(source)))
                         .toList(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
+    }
+
+    public ReadinessDocument withSurvival(List<Survival> outcomes) {
+        return new ReadinessDocument(
+                summary,
+                primary,
+                intermediates,
+                nodes,
+                outcomes.stream().map(SurvivalDocument::of).toList());
     }
 
     public ReadinessDocument withLastDrill(Optional<DrillReportDocument> drill) {
-        return new ReadinessDocument(summary.withLastDrill(drill), primary, intermediates, nodes);
+        return new ReadinessDocument(summary.withLastDrill(drill), primary, intermediates, nodes, survival);
     }
 
     /** @param findings the findings of the cluster */
     public ReadinessDocument withRemedyOf(List<Finding> findings) {
-        return new ReadinessDocument(summary.withRemedyOf(findings), primary, intermediates, nodes);
+        return new ReadinessDocument(summary.withRemedyOf(findings), primary, intermediates, nodes, survival);
     }
 
     public ReadinessDocument withNodes(ServiceHealth health) {
-        return new ReadinessDocument(summary, primary, intermediates, Optional.of(ReadinessNodes.of(health)));
+        return new ReadinessDocument(summary, primary, intermediates, Optional.of(ReadinessNodes.of(health)), survival);
     }
 }

@@ -30,7 +30,8 @@ public enum IsolationFencing {
     private static Optional<String> missingNodeProblem(Member primary, NodesReport nodes) {
         String dataCenter = primary.location().dataCenter();
         if (dataCenter.isEmpty()) {
-            return Optional.of("its data center is unknown; check DataCenterPattern or DetectDataCenterQuery");
+            return Optional.of(
+                    "its data center is unknown; check DataCenters, DataCenterPattern or DetectDataCenterQuery");
         }
         boolean hasNode = nodes.nodes().stream()
                 .map(NodesReport.Entry::node)

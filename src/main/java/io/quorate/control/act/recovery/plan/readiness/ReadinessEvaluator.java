@@ -103,6 +103,27 @@ public final class ReadinessEvaluator {
         return snapshot;
     }
 
+    /** An evaluator for the same cluster after these servers have died. */
+    ReadinessEvaluator withoutServers(List<InstanceKey> servers) {
+        Topology topology = snapshot.topology();
+        for (InstanceKey server : servers) {
+            topology = SimulatedFailure.of(server, topology, rules.hasLagQuery(), snapshot.now());
+        }
+        return new ReadinessEvaluator(
+                rules,
+                new ClusterSnapshot(
+                        topology,
+                        snapshot.alias(),
+                        snapshot.domain(),
+                        snapshot.diagnoses(),
+                        snapshot.gateState(),
+                        snapshot.leader(),
+                        snapshot.now(),
+                        snapshot.nodes(),
+                        snapshot.required()),
+                groupMembers);
+    }
+
     /** One forecast per current diagnosis, omitting diagnoses that contain only warnings. */
     public List<ReadinessForecast> currentFailures() {
         return snapshot.diagnoses().stream()
