@@ -52,12 +52,14 @@ final class RecoveryChecks {
      * work.
      */
     private static void checkPrerequisites(Configuration config, Checks checks) {
-        warnIfPrerequisiteMissing(
-                config,
-                checks,
-                RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER,
-                ClassificationKeys.DETECT_DATA_CENTER_QUERY,
-                ClassificationKeys.DATA_CENTER_PATTERN);
+        if (!ClassificationKeys.detectsDataCenters(config)) {
+            warnIfPrerequisiteMissing(
+                    config,
+                    checks,
+                    RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER,
+                    ClassificationKeys.DETECT_DATA_CENTER_QUERY,
+                    ClassificationKeys.DATA_CENTER_PATTERN);
+        }
         warnIfPrerequisiteMissing(
                 config,
                 checks,
@@ -92,9 +94,7 @@ final class RecoveryChecks {
     }
 
     private static void checkIsolationFencing(Configuration config, Checks checks) {
-        boolean detectsDataCenters =
-                !config.get(ClassificationKeys.DETECT_DATA_CENTER_QUERY).isEmpty()
-                        || !config.get(ClassificationKeys.DATA_CENTER_PATTERN).isEmpty();
+        boolean detectsDataCenters = ClassificationKeys.detectsDataCenters(config);
         boolean usesRaft = config.get(RaftKeys.RAFT_ENABLED)
                 || config.get(RaftKeys.LOG_MODE).equals("raft");
         if (config.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /** The text of a valid configuration file. A change keeps the comments and everything else that a person wrote. */
 record ConfigText(String text) {
@@ -45,7 +44,7 @@ record ConfigText(String text) {
     }
 
     /** Sets one entry of a key whose value is an object. */
-    ConfigText withEntry(Key<?> key, String name, Map<String, Object> value) throws IOException {
+    ConfigText withEntry(Key<?> key, String name, Object value) throws IOException {
         return with(List.of(key.name(), name), value);
     }
 

@@ -22,11 +22,17 @@ public record NodeName(String host, String dataCenter) {
     /** Parses {@code HOST} or {@code HOST=DATACENTER}. */
     public static NodeName parse(String text) {
         String[] parts = text.split("=", 2);
-        if (parts.length == 2 && !parts[1].matches("[\\p{L}\\p{N}._-]+")) {
-            throw new IllegalArgumentException("'" + Printable.escapeLine(text)
+        String dataCenter = parts.length == 2 ? dataCenter(parts[1], text) : "";
+        return new NodeName(host(parts[0]), dataCenter);
+    }
+
+    /** Returns the name if it is valid. The error quotes the argument that holds it. */
+    static String dataCenter(String name, String argument) {
+        if (!name.matches("[\\p{L}\\p{N}._-]+")) {
+            throw new IllegalArgumentException("'" + Printable.escapeLine(argument)
                     + "' has an invalid data center; use letters, digits, dots, hyphens and underscores");
         }
-        return new NodeName(host(parts[0]), parts.length == 2 ? parts[1] : "");
+        return name;
     }
 
     /** Returns a host name or IP address in lower case, if it can stand in a certificate. */

@@ -1,13 +1,17 @@
 package io.quorate.adapters.mysql;
 
 import io.quorate.base.regex.UserPattern;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Settings for connecting to and probing monitored servers. One account is used for all servers unless {@link Accounts}
@@ -135,6 +139,7 @@ public record MySqlSettings(
      * @param environment {@code PhysicalEnvironmentPattern}
      * @param replicationAccount {@code ReplicationUser} and {@code ReplicationPassword}: the fallback for a server
      *     that reveals no replication account
+     * @param dataCenters {@code DataCenters}
      */
     public record Probing(
             Map<UserQuery, String> queries,
@@ -143,13 +148,19 @@ public record MySqlSettings(
             Optional<UserPattern> dataCenter,
             Optional<UserPattern> region,
             Optional<UserPattern> environment,
-            Optional<ReplicationCredentials> replicationAccount) {
+            Optional<ReplicationCredentials> replicationAccount,
+            Map<String, String> dataCenters) {
 
         public static final Probing DEFAULT =
                 new Probing(Map.of(), true, Optional.empty(), Optional.empty(), Optional.empty());
 
         public Probing {
             queries = Map.copyOf(queries);
+            dataCenters = dataCenters.entrySet().stream()
+                    .collect(Collectors.toUnmodifiableMap(
+                            entry -> entry.getKey().toLowerCase(Locale.ROOT),
+                            Map.Entry::getValue,
+                            (first, second) -> second));
         }
 
         public Probing(
@@ -158,7 +169,16 @@ public record MySqlSettings(
                 Optional<UserPattern> dataCenter,
                 Optional<UserPattern> region,
                 Optional<UserPattern> environment) {
-            this(queries, skipMaxScaleCheck, dataCenter, region, environment, Optional.empty());
+            this(queries, skipMaxScaleCheck, dataCenter, region, environment, Optional.empty(), Map.of());
+        }
+
+        /** The server's entry in {@code DataCenters}. An entry with the port comes first. */
+        public Optional<String> listedDataCenter(InstanceKey server) {
+            return dataCenters.isEmpty()
+                    ? Optional.empty()
+                    : Stream.of(server.toUriAuthority(), server.host())
+                            .flatMap(name -> Stream.ofNullable(dataCenters.get(name.toLowerCase(Locale.ROOT))))
+                            .findFirst();
         }
     }
 

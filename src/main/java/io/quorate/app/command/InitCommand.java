@@ -9,6 +9,7 @@ import io.quorate.setup.AlertTarget;
 import io.quorate.setup.Installation;
 import io.quorate.setup.NewInstallation;
 import io.quorate.setup.NodeName;
+import io.quorate.setup.ServerPlaces;
 import io.quorate.setup.SetupFolder;
 import java.io.Console;
 import java.io.IOException;
@@ -159,6 +160,7 @@ public final class InitCommand implements Callable<Integer> {
         if (nodeNames.size() == 1) {
             out.println("With one node, no failover is possible while that node is down.");
         }
+        out.println("If the servers are in several data centers, name each as SERVER=DATACENTER. " + ServerPlaces.COST);
         boolean isDefault = setup.equals(Path.of(SetupFolder.DEFAULT_NAME));
         out.println("Next: quorate prepare " + (isDefault ? "" : "--setup " + ShellWord.of(setup) + " ") + "SERVER...");
     }
@@ -167,8 +169,9 @@ public final class InitCommand implements Callable<Integer> {
         Console console = Terminals.console()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(), "Name the nodes, or run the command on a terminal to be asked"));
-        nodes = List.of(answer(console.readLine("Host names of the three or five nodes: "))
-                .split("[\\s,]+"));
+        nodes = List.of(
+                answer(console.readLine("Host names of the three or five nodes, each as HOST or HOST=DATACENTER: "))
+                        .split("[\\s,]+"));
         nodes.forEach(NodeName::parse);
         String name = answer(console.readLine("Name of the first admin [%s]: ", admin));
         admin = name.isEmpty() ? admin : name;

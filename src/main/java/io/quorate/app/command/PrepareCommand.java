@@ -20,6 +20,7 @@ import io.quorate.model.TableName;
 import io.quorate.setup.prepare.Goal;
 import io.quorate.setup.prepare.Preparation;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -62,7 +63,7 @@ public final class PrepareCommand implements Callable<Integer> {
     private SetupOptions setup = new SetupOptions();
 
     @Parameters(
-            paramLabel = "HOST[:PORT]",
+            paramLabel = "HOST[:PORT][=DATACENTER]",
             arity = "1..*",
             description = "The servers, as the nodes and the other servers reach them.")
     private List<String> hosts = List.of();
@@ -75,6 +76,9 @@ public final class PrepareCommand implements Callable<Integer> {
 
     @Option(names = "--enable-gtids", description = "Enable GTIDs on servers that are in use.")
     private boolean enablesGtids;
+
+    @Option(names = "--parallel-apply", description = "Set up parallel apply also on servers that are in use.")
+    private boolean appliesInParallel;
 
     @Option(
             names = "--with",
@@ -115,6 +119,8 @@ public final class PrepareCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Apply the changes without asking.")
     private boolean isConfirmed;
 
+    private boolean isDeclined;
+
     private final Map<String, String> environment;
     private final Optional<Console> terminal;
 
@@ -136,7 +142,7 @@ public final class PrepareCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, IOException {
         PrintWriter err = spec.commandLine().getErr();
         Optional<Configuration> config = setup.load(err);
         if (config.isEmpty()) {
@@ -144,13 +150,21 @@ public final class PrepareCommand implements Callable<Integer> {
         }
         MySqlSettings settings = MySqlSettingsMapper.settings(config.get());
         Goal goal = goal(config.get(), settings);
-        return new Preparation(
-                        goal,
-                        optionFiles.orElseGet(setup::optionFiles),
-                        spec.commandLine().getOut(),
-                        err)
-                .run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm)
-                .exitCode;
+        DataCenterDialog dataCenters;
+        try {
+            dataCenters = new DataCenterDialog(hosts, goal.servers(), config.get(), settings.probing());
+            terminal.filter(console -> !isConfirmed && !isDryRun).ifPresent(dataCenters::ask);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Preparation.Outcome outcome = new Preparation(goal, optionFiles.orElseGet(setup::optionFiles), out, err)
+                .run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm);
+        if (outcome != Preparation.Outcome.FAILED && !isDryRun && !isDeclined) {
+            dataCenters.save(setup.folder(), out);
+            out.flush();
+        }
+        return outcome.exitCode;
     }
 
     private ParameterException usage(String message) {
@@ -159,7 +173,8 @@ public final class PrepareCommand implements Callable<Integer> {
 
     private Goal goal(Configuration config, MySqlSettings settings) {
         List<InstanceKey> servers = hosts.stream()
-                .map(host -> InstanceKey.parse(host, settings.nameResolution().defaultPort())
+                .map(host -> InstanceKey.parse(
+                                host.split("=", 2)[0], settings.nameResolution().defaultPort())
                         .filter(key -> key.host().matches("[\\w:][\\w.:-]*") && key.port() > 0 && key.port() < 65_536)
                         .orElseThrow(() -> usage("'" + host + "' is not of the form HOST or HOST:PORT")))
                 .toList();
@@ -200,6 +215,7 @@ public final class PrepareCommand implements Callable<Integer> {
                         && !config.get(DurabilityKeys.DURABILITY).equals("async"),
                 enablesGtids ? Goal.Gtids.ENABLE : withoutFlag,
                 replicates,
+                appliesInParallel,
                 WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE))
                         .filter(table -> features.contains(Feature.WRITE_PROBE)));
     }
@@ -279,6 +295,7 @@ public final class PrepareCommand implements Callable<Integer> {
                     terminal.isPresent() ? "" : " There is no terminal to ask on; add --yes to apply the changes.";
             spec.commandLine().getOut().println("\nNothing was changed." + (isDryRun ? " This was a dry run." : hint));
         }
+        isDeclined = !isAccepted;
         return isAccepted;
     }
 }

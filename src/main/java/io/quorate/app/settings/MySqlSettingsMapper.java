@@ -101,7 +101,8 @@ public final class MySqlSettingsMapper {
                 config.pattern(ClassificationKeys.REGION_PATTERN),
                 config.pattern(ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN),
                 config.optionalText(TopologyKeys.REPLICATION_USER)
-                        .map(user -> ReplicationCredentials.of(user, config.get(TopologyKeys.REPLICATION_PASSWORD))));
+                        .map(user -> ReplicationCredentials.of(user, config.get(TopologyKeys.REPLICATION_PASSWORD))),
+                config.get(ClassificationKeys.DATA_CENTERS));
     }
 
     private static MySqlSettings.NameResolution nameSettings(Configuration config) {

@@ -25,12 +25,16 @@ public final class ClassificationKeys {
             .doc("Query that returns the server's promotion rule: `prefer`, `neutral`, `prefer_not`," + " `must_not`.");
     public static final Key<String> DATA_CENTER_PATTERN = AREA.pattern("DataCenterPattern")
             .doc("Regular expression for host names. Its first capturing group is the data center.");
+    public static final Key<Map<String, String>> DATA_CENTERS = AREA.mapping("DataCenters")
+            .from(Origin.QUORATE)
+            .doc("Maps a server, as `host` or `host:port`, to its data center; overrides `DataCenterPattern`."
+                    + " `quorate prepare` writes the entries.");
     public static final Key<String> REGION_PATTERN = AREA.pattern("RegionPattern")
             .doc("Regular expression for host names. Its first capturing group is the region.");
     public static final Key<String> PHYSICAL_ENVIRONMENT_PATTERN = AREA.pattern("PhysicalEnvironmentPattern")
             .doc("Regular expression for host names. Its first capturing group is the environment.");
     public static final Key<String> DETECT_DATA_CENTER_QUERY = AREA.text("DetectDataCenterQuery")
-            .doc("Query that returns the data center; overrides `DataCenterPattern`.");
+            .doc("Query that returns the data center; overrides `DataCenters` and `DataCenterPattern`.");
     public static final Key<String> DETECT_REGION_QUERY =
             AREA.text("DetectRegionQuery").doc("Query that returns the region; overrides `RegionPattern`.");
     public static final Key<String> DETECT_PHYSICAL_ENVIRONMENT_QUERY = AREA.text("DetectPhysicalEnvironmentQuery")
@@ -62,4 +66,11 @@ public final class ClassificationKeys {
                     + " planned takeover waits for a lagging replica.");
 
     private ClassificationKeys() {}
+
+    /** Whether any key gives servers a data center. */
+    public static boolean detectsDataCenters(Values values) {
+        return !values.get(DETECT_DATA_CENTER_QUERY).isEmpty()
+                || !values.get(DATA_CENTER_PATTERN).isEmpty()
+                || !values.get(DATA_CENTERS).isEmpty();
+    }
 }

@@ -49,6 +49,7 @@ final class SettingPlanner {
                         planRule(server, rule);
                     }
                 }
+                planParallelApply(server);
                 planReadOnly(server);
             }
         }
@@ -155,6 +156,35 @@ final class SettingPlanner {
         if (persisted != null && !persisted.equalsIgnoreCase(value)) {
             // A persisted value overrides the option file.
             plan.run(server, "RESET PERSIST IF EXISTS " + name);
+        }
+    }
+
+    /**
+     * Under load, most of a failover is the successor's backlog. These variables cannot change while the applier runs, so they
+     * go into the option file.
+     */
+    private void planParallelApply(Server server) {
+        boolean isWanted = goal.appliesInParallel() || !fleet.isInUse(server);
+        boolean isLacking = false;
+        for (ParallelApply setting : ParallelApply.values()) {
+            String value = server.settings().value(setting.variable()).orElse(null);
+            if (value == null || !setting.appliesTo(server.version())) {
+                continue;
+            }
+            if (setting.accepts(value)) {
+                if (!setting.isDeprecatedOn(server.version())) {
+                    plan.option(server, setting.variable(), value);
+                }
+            } else if (isWanted) {
+                change(server, setting.variable(), setting.wantedValue(), /* isDynamic= */ false);
+            } else {
+                isLacking = true;
+            }
+        }
+        if (isLacking) {
+            plan.notes.add(
+                    server.key() + " does not apply transactions in parallel and in order, so a failover under load"
+                            + " can take seconds. --parallel-apply sets that up, with a restart.");
         }
     }
 

@@ -78,6 +78,10 @@ class PreparePlanTest {
     }
 
     private static PreparationPlan plan(Server... servers) {
+        return plan(/* appliesInParallel= */ false, servers);
+    }
+
+    private static PreparationPlan plan(boolean appliesInParallel, Server... servers) {
         Goal.Account account = new Goal.Account(
                 "q", Secret.of("x"), "Key", List.of(), Map.of(ServerGrant.DEFINER, ServerGrant.Scope.GLOBAL));
         List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
@@ -90,6 +94,7 @@ class PreparePlanTest {
                         true,
                         Goal.Gtids.REPORT,
                         false,
+                        appliesInParallel,
                         Optional.empty()),
                 new Fleet(List.of(servers)));
     }
@@ -142,6 +147,7 @@ class PreparePlanTest {
                 false,
                 Goal.Gtids.REPORT,
                 true,
+                false,
                 Optional.empty());
 
         assertThat(steps(PreparationPlan.of(goal, fleet), "SET"))
@@ -262,5 +268,42 @@ class PreparePlanTest {
 
     private static Fleet fleet(Server... servers) {
         return new Fleet(List.of(servers));
+    }
+
+    @Test
+    void setsUpParallelApplyOnAServerInUseOnlyOnRequest() {
+        Server inUse = server(
+                2,
+                "11.4.2-MariaDB",
+                0,
+                0,
+                "replica_parallel_threads=0",
+                "replica_parallel_workers=0",
+                "replica_parallel_mode=conservative");
+        Map<String, String> expected = Map.of("slave_parallel_threads", "4", "slave_parallel_mode", "conservative");
+
+        assertThat(plan(inUse).needs(PreparationPlan.Remedy.OPTION_FILE)).isFalse();
+        assertThat(plan(/* appliesInParallel= */ true, inUse).options.get(key(2)))
+                .containsAllEntriesOf(expected)
+                .doesNotContainKey("slave_parallel_workers");
+        assertThat(plan(empty(inUse)).options.get(key(2))).containsAllEntriesOf(expected);
+    }
+
+    @Test
+    void keepsTheCommitOrderOnOldMySql() {
+        Server old = server(
+                2,
+                "5.7.44",
+                0,
+                0,
+                "replica_parallel_workers=8",
+                "replica_parallel_type=DATABASE",
+                "replica_preserve_commit_order=OFF");
+
+        assertThat(plan(empty(old)).options.get(key(2)))
+                .containsAllEntriesOf(Map.of(
+                        "slave_parallel_workers", "8",
+                        "slave_parallel_type", "LOGICAL_CLOCK",
+                        "slave_preserve_commit_order", "ON"));
     }
 }

@@ -21,6 +21,8 @@ class PrepareUsageTest {
             db1.invalid:70000                          | db1.invalid:70000
             db1.invalid db1.invalid:3306               | twice
             db1.invalid --replicate                    | one replica
+            db1.invalid=east;west                      | east;west
+            db1.invalid=                               | data center
             db1.invalid --with cloning                 | cloning
             db1.invalid --without core                 | core
             db1.invalid --account-host x;y             | x;y

@@ -72,7 +72,7 @@ public final class InstanceReader {
                 SemiSyncReader.read(variables, probe.rows(ProbeQuery.SEMI_SYNC_STATUS), priority),
                 GroupReader.read(variables, probe.rows(ProbeQuery.GROUP), names::resolve),
                 replicas(key, probe),
-                location(key.host(), probe),
+                location(key, probe),
                 probe.result(UserQuery.PROMOTION_RULE)
                         .map(ruleName -> ruleName.trim().toLowerCase(Locale.ROOT))
                         .flatMap(PromotionRule::parse)
@@ -283,9 +283,13 @@ public final class InstanceReader {
         return replicaKeys;
     }
 
-    private ServerLocation location(String host, ProbeRows probe) {
+    private ServerLocation location(InstanceKey key, ProbeRows probe) {
+        String host = key.host();
         return new ServerLocation(
-                location(host, settings.dataCenter(), probe.result(UserQuery.DATA_CENTER)),
+                location(
+                        host,
+                        settings.dataCenter(),
+                        probe.result(UserQuery.DATA_CENTER).or(() -> settings.listedDataCenter(key))),
                 location(host, settings.region(), probe.result(UserQuery.REGION)),
                 location(host, settings.environment(), probe.result(UserQuery.ENVIRONMENT)));
     }

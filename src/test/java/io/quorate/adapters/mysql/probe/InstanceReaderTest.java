@@ -19,8 +19,10 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class InstanceReaderTest {
@@ -183,6 +185,31 @@ class InstanceReaderTest {
                 state,
                 "MEMBER_ROLE",
                 role);
+    }
+
+    @Test
+    void aListedDataCenterOverridesThePatternButNotTheQuery() {
+        Map<String, String> listed = Map.of(KEY.host().toUpperCase(Locale.ROOT), "east", KEY.host() + ":1", "west");
+        InstanceReader reader = new InstanceReader(
+                new MySqlSettings.Probing(
+                        Map.of(),
+                        true,
+                        Optional.of(UserPattern.compile("\\.(dc[0-9]+)$")),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        listed),
+                host -> host);
+        ProbeRows withoutQuery = probeRows(MYSQL, Map.of(), Map.of());
+        ProbeRows withQuery = probeRows(MYSQL, Map.of(), Map.of(UserQuery.DATA_CENTER, "dc9"));
+
+        assertThat(Stream.of(
+                        reader.read(KEY, withoutQuery),
+                        reader.read(new InstanceKey(KEY.host(), 1), withoutQuery),
+                        reader.read(new InstanceKey("other.dc3", 1), withoutQuery),
+                        reader.read(KEY, withQuery)))
+                .extracting(server -> server.location().dataCenter())
+                .containsExactly("east", "west", "dc3", "dc9");
     }
 
     @Test
