@@ -52,6 +52,8 @@ final class DemoConfiguration {
             values.put("DurabilityOnTooFewReplicas", "continue");
             values.put("DurabilityRefusePossibleLoss", true);
             values.put("DurabilityReopenPrimary", true);
+            values.put("DurabilityPreferRemote", true);
+            values.put("DurabilityFailoversPerHour", 3);
             values.put("RepairReplication", true);
             values.put("AutomaticRejoin", "attach");
             // MariaDB does not reveal the password that the old primary needs to become a replica.

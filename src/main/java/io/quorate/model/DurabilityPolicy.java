@@ -11,9 +11,18 @@ import java.util.Locale;
  *     disables semi-sync.
  * @param toleratedLoss what a failover may lose while the guarantee of a lossless cluster is not in force
  * @param reopensPrimary whether a lossless cluster's primary is made writable again after a restart
+ * @param prefersRemote whether commits wait for a replica in another data center, as long as a sound one exists
+ * @param failoversPerHour how many failovers may follow each other within their block periods, each after the lossless
+ *     cluster has become whole again; 0 for none
  */
 public record DurabilityPolicy(
-        Mode mode, int acknowledgements, boolean blocksWrites, ToleratedLoss toleratedLoss, boolean reopensPrimary) {
+        Mode mode,
+        int acknowledgements,
+        boolean blocksWrites,
+        ToleratedLoss toleratedLoss,
+        boolean reopensPrimary,
+        boolean prefersRemote,
+        int failoversPerHour) {
 
     public static final DurabilityPolicy UNMANAGED = new DurabilityPolicy(Mode.UNMANAGED, 1, true);
 
@@ -24,7 +33,14 @@ public record DurabilityPolicy(
     public static final Duration TIMEOUT = Duration.ofMillis(4_294_967_295L);
 
     public DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWrites) {
-        this(mode, acknowledgements, blocksWrites, ToleratedLoss.POSSIBLE, /* reopensPrimary= */ false);
+        this(
+                mode,
+                acknowledgements,
+                blocksWrites,
+                ToleratedLoss.POSSIBLE,
+                /* reopensPrimary= */ false,
+                /* prefersRemote= */ false,
+                /* failoversPerHour= */ 0);
     }
 
     public enum ToleratedLoss {

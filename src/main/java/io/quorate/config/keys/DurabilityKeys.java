@@ -43,6 +43,19 @@ public final class DurabilityKeys {
                     + " transactions. Unlike `RecoverNonWriteableMaster`, this leaves a primary read-only that an"
                     + " operator has set so.");
 
+    public static final Key<Boolean> PREFER_REMOTE = AREA.flag("DurabilityPreferRemote", false)
+            .from(Origin.QUORATE)
+            .perCluster("preferRemote")
+            .doc("Make the commits of a lossless cluster wait for a replica in another data center, as long as a sound"
+                    + " one is known. The loss of the primary's data center then needs no operator. Each commit takes"
+                    + " one round trip to that replica.");
+
+    public static final Key<Integer> FAILOVERS_PER_HOUR = AREA.nonNegativeInteger("DurabilityFailoversPerHour", 0)
+            .from(Origin.QUORATE)
+            .perCluster("failoversPerHour")
+            .doc("End the block period of a failover once the cluster is whole and lossless again, unless the cluster"
+                    + " has had this many failovers in the last hour. 0 = the block period always lasts.");
+
     private DurabilityKeys() {}
 
     public static DurabilityPolicy policyIn(Values values) {
@@ -52,7 +65,9 @@ public final class DurabilityKeys {
                 values.get(ACKNOWLEDGEMENTS),
                 values.get(ON_TOO_FEW_REPLICAS).equalsIgnoreCase("block"),
                 toleratedLoss(values),
-                mode.isLossless() && values.get(REOPEN_PRIMARY));
+                mode.isLossless() && values.get(REOPEN_PRIMARY),
+                mode.isLossless() && values.get(PREFER_REMOTE),
+                mode.isLossless() ? values.get(FAILOVERS_PER_HOUR) : 0);
     }
 
     /** A default value is not the user's consent to a loss. */

@@ -2,6 +2,7 @@ package io.quorate.health.findings;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.control.act.recovery.plan.gate.FailoverAllowance;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
@@ -86,7 +87,15 @@ record ClusterFacts(
     Optional<RecoveryRecord> blockerOf(RecoveryKind kind, InstanceKey server) {
         return activeRecoveries.stream()
                 .filter(recovery -> !recovery.isRunning() && recovery.blocks(kind, server, cluster.name()))
+                .filter(recovery -> !hasBlockEnded(recovery, server))
                 .findFirst();
+    }
+
+    /** Whether the {@link FailoverAllowance} lets this primary fail over within the recovery's block period. */
+    boolean hasBlockEnded(RecoveryRecord recovery, InstanceKey primary) {
+        return new FailoverAllowance(
+                        durability.failoversPerHour(), topology(), history.recoveries(), statuses.all(), now)
+                .endsBlockOf(recovery, primary);
     }
 
     /** A reachable replica of the server whose I/O thread is stopped, without an error and outside planned work. */

@@ -12,6 +12,7 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.health.AcknowledgerChoice;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class DurabilityFindings {
                             Actions.showServer(
                                     "Change the setting in the server's option file, and restart the server."))));
         }
+        localAcknowledgements(facts, cluster, primary).ifPresent(findings::add);
         // A replica is recorded before it acknowledges, so the record also covers one whose last probe is older than
         // that.
         int recordedCount =
@@ -78,6 +80,33 @@ final class DurabilityFindings {
                     Actions.showServer("Discover that client, or disable semi-sync on it.")));
         }
         return findings;
+    }
+
+    /** Reported only if the policy could avoid it. */
+    private static Optional<DraftFinding> localAcknowledgements(
+            ClusterFacts facts, SemiSyncCluster cluster, Member primary) {
+        AcknowledgerChoice choice = cluster.choice();
+        String dataCenter = cluster.primary().location().dataCenter();
+        long localCount = cluster.acknowledging().stream()
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.location().dataCenter().equals(dataCenter))
+                .count();
+        if (cluster.policy().prefersRemote()
+                || cluster.policy().mode() != DurabilityPolicy.Mode.LOSSLESS
+                || localCount < cluster.policy().countFor(cluster.primary())
+                || cluster.directReplicas().stream()
+                        .noneMatch(replica -> choice.isRemote(replica) && choice.isSuitable(replica))) {
+            return Optional.empty();
+        }
+        return Optional.of(facts.finding(
+                FindingCode.DURABILITY_AT_RISK,
+                primary,
+                "The commits of " + primary.key() + " need not leave the data center " + dataCenter
+                        + ", so no failover is possible if that data center fails",
+                Actions.setPolicy(
+                        facts.cluster(),
+                        "Let commits wait for another data center, which adds a round trip to each.",
+                        "preferRemote=true")));
     }
 
     /** The replicas' probes must agree with the primary's, which can be older than their reconnect. */

@@ -59,11 +59,18 @@ final class FailoverRules {
             finding = facts.finding(
                     FindingCode.RECOVERY_FAILED, name + " at " + time + " failed", Actions.acknowledge(recovery));
         } else if (recovery.kind().replacesPrimary()) {
+            boolean hasBlockEnded = facts.topology()
+                    .primary()
+                    .filter(primary -> facts.hasBlockEnded(recovery, primary.key()))
+                    .isPresent();
             finding = facts.finding(
                             FindingCode.RECOVERY_UNACKNOWLEDGED,
-                            name + " at " + time + " blocks the next automatic failover",
+                            name + " at " + time
+                                    + (hasBlockEnded
+                                            ? " is not acknowledged; the cluster is whole, and can fail over again"
+                                            : " blocks the next automatic failover"),
                             Actions.acknowledge(recovery))
-                    .asInfoIf(!facts.forecasts().isFailoverOn());
+                    .asInfoIf(hasBlockEnded || !facts.forecasts().isFailoverOn());
         } else {
             return Optional.empty();
         }

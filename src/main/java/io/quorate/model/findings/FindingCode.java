@@ -77,7 +77,10 @@ public enum FindingCode {
     MISSING_PRIVILEGES(
             WARNING, OUTSIDE, "The topology account lacks privileges. Info if probes and failovers still work."),
     RECOVERY_FAILED(WARNING, QUORATE, "A recovery failed, and is still in its block period."),
-    RECOVERY_UNACKNOWLEDGED(WARNING, QUORATE, "A failover blocks the next one. Info if automatic failover is off."),
+    RECOVERY_UNACKNOWLEDGED(
+            WARNING,
+            QUORATE,
+            "A failover blocks the next one. Info if automatic failover is off, or if the block has ended early."),
     JOB_STOPPED(WARNING, OUTSIDE, "A job has stopped, and waits for an operator to resume or cancel it."),
     JOB_BLOCKED(WARNING, OUTSIDE, "A scheduled job will stop at its start time, unless something changes before."),
     JOB_EXPIRED(WARNING, OUTSIDE, "A scheduled job missed its start time within the last hour."),

@@ -2,14 +2,17 @@ package io.quorate.model.health;
 
 import static io.quorate.model.health.SemiSyncCluster.semiSync;
 
+import io.quorate.model.Downtime;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Chooses the replicas that acknowledge the commits of a lossless primary.
@@ -22,7 +25,7 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
      * One more than a commit needs, so that the failure of one replica blocks no write. More would make a failover
      * depend on more servers, because it must hear from all acknowledging replicas but {@code count - 1}.
      */
-    public int wantedReplicas() {
+    private int wantedReplicas() {
         return policy.countFor(primary) + 1;
     }
 
@@ -32,17 +35,63 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
      * @param candidates servers that are, or are about to be, running direct replicas of the primary
      */
     public List<Member> choose(Collection<Member> candidates) {
+        return choose(candidates, List.of());
+    }
+
+    /** As {@link #choose(Collection)}, but takes a reserve only after all preferred servers. */
+    public List<Member> choose(Collection<Member> preferred, Collection<Member> reserves) {
+        List<Member> chosen = new ArrayList<>();
+        for (Member replica : Stream.concat(ranked(preferred), ranked(reserves)).toList()) {
+            if (!isSurplus(replica, chosen)) {
+                chosen.add(replica);
+            }
+        }
+        return List.copyOf(chosen);
+    }
+
+    private Stream<Member> ranked(Collection<Member> candidates) {
         return candidates.stream()
                 .filter(this::isSuitable)
                 .sorted(Comparator.comparing((Member replica) -> !replica.isReplicating())
                         .thenComparingInt(replica ->
                                 verdict(replica).reasons(Use.ACKNOWLEDGE).size())
+                        .thenComparing(replica -> policy.prefersRemote() && !isRemote(replica))
                         .thenComparingInt(replica -> -semiSync(replica).priority())
                         .thenComparing(replica -> !semiSync(replica).replicaActive())
                         .thenComparing(Member::promotionRule)
-                        .thenComparing(Member::key))
-                .limit(wantedReplicas())
-                .toList();
+                        .thenComparing(Member::key));
+    }
+
+    /**
+     * Whether a replica is not needed beside the chosen ones. A spare that is likely to fail together with the primary,
+     * or to be shut down, would only make a failover depend on it.
+     */
+    public boolean isSurplus(Member replica, List<Member> chosen) {
+        int count = policy.countFor(primary);
+        if (chosen.size() != count) {
+            return chosen.size() >= wantedReplicas();
+        }
+        long localCount = chosen.stream().filter(other -> !isRemote(other)).count();
+        boolean completesLocalQuorum = policy.prefersRemote() && !isRemote(replica) && localCount == count - 1;
+        return completesLocalQuorum
+                || (isOutOfService(replica) && chosen.stream().noneMatch(this::isOutOfService));
+    }
+
+    /** The downtime of a server that a recovery has lost announces no planned work. */
+    private boolean isOutOfService(Member replica) {
+        return verdict(replica).has(Condition.DOWNTIMED)
+                && replica.observation()
+                        .lastChecked()
+                        .flatMap(replica.annotations()::ownDowntimeAt)
+                        .filter(Downtime::isLostInRecovery)
+                        .isEmpty();
+    }
+
+    /** Whether the replica is known to be in another data center than the primary. */
+    public boolean isRemote(Member replica) {
+        return replica.instance()
+                .filter(server -> dataCenterProblem(primary, server).isEmpty())
+                .isPresent();
     }
 
     public boolean isSuitable(Member replica) {

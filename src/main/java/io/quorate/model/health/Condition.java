@@ -107,7 +107,7 @@ public enum Condition {
             LOSES_ACCOUNT        -        -        -        -      -     -           -     no      -
             RESTART_PENDING      -        -        -        -      named no          -     -       -
             MAINTENANCE          -        no       -        no     named -           last  no      -
-            DOWNTIMED            last     no       -        no     named -           no    -       -
+            DOWNTIMED            last     no       -        no     named last        no    -       -
             THREAD_RUNNING       -        -        -        -      -     -           -     -       no
             WRITABLE             -        -        -        -      -     -           -     -       no
             RECORD_ONLY          -        -        -        -      -     -           -     -       -

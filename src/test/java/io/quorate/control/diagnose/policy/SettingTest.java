@@ -59,6 +59,8 @@ class SettingTest {
             Map.entry("onTooFewReplicas", "continue"),
             Map.entry("refusePossibleLoss", "true"),
             Map.entry("reopenPrimary", "true"),
+            Map.entry("preferRemote", "true"),
+            Map.entry("failoversPerHour", "3"),
             Map.entry("rebuildBandwidth", "50"),
             Map.entry("repairReplication", "true"),
             Map.entry("repairGraceSeconds", "5"),

@@ -55,6 +55,10 @@ final class ErasureRun implements Eraser {
 
     @Override
     public Checked<Instance> admit() {
+        Instance server = gate.planned().server();
+        server.upstream()
+                .filter(source -> copy.isPresent())
+                .ifPresent(source -> new AcknowledgerExit(server.key(), source, reader.services()).await());
         Checked<ErasureFacts> facts = reader.read(Optional.of(gate.planned())).check(gate::checkBeforeErasing);
         facts.refusal().ifPresent(tracker::onErasureRefused);
         return facts.map(ErasureFacts::server);

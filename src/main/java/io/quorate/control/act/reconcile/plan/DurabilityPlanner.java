@@ -283,7 +283,7 @@ public final class DurabilityPlanner {
         if (!keys(cluster.directReplicas()).contains(server.key())) {
             return true;
         }
-        boolean isReplaced = chosen.size() == cluster.choice().wantedReplicas()
+        boolean isReplaced = cluster.choice().isSurplus(server, chosen)
                 && keys(cluster.acknowledging()).containsAll(keys(chosen));
         return !keys(chosen).contains(server.key())
                 && cluster.readyCount() >= cluster.awaitedCount()

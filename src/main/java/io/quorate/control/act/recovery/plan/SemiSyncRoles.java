@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The semi-sync settings that a managed durability policy gives to a new primary and its replicas. The record must be
@@ -54,10 +53,8 @@ public record SemiSyncRoles(InstanceKey primary, List<InstanceKey> chosen, Optio
             return Optional.of(new SemiSyncRoles(successor.key(), List.of(), Optional.empty()));
         }
         AcknowledgerChoice choice = new AcknowledgerChoice(policy, topology, successor);
-        List<InstanceKey> chosen = Stream.of(preferred, reserves)
-                .flatMap(replicas -> choice.choose(usable(replicas)).stream())
+        List<InstanceKey> chosen = choice.choose(usable(preferred), usable(reserves)).stream()
                 .map(Member::key)
-                .limit(choice.wantedReplicas())
                 .toList();
         Acknowledgers oldRecord = Acknowledgers.of(oldPrimary).orElse(Acknowledgers.NONE);
 

@@ -282,7 +282,14 @@ public final class RecoveryGate {
     }
 
     private boolean isBlocking(RecoveryRecord recovery) {
-        return recovery.blocks(kindRule.kind(), failure.key(), failure.clusterName());
+        return recovery.blocks(kindRule.kind(), failure.key(), failure.clusterName())
+                && !new FailoverAllowance(
+                                kindRule.failoversPerHour(),
+                                topology,
+                                gateState.recoveries(),
+                                gateState.serverStatuses().values(),
+                                now)
+                        .endsBlockOf(recovery, failure.key());
     }
 
     static String describe(RecoveryRecord recovery) {

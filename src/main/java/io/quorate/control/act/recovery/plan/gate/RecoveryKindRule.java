@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param settingName the configuration key or cluster policy setting that enables the recovery; empty if there is none
  * @param rejectionReason why the recovery never starts, not even on an operator's command; empty if it may start
  * @param isObserveOnly whether this node starts no recovery of any kind
+ * @param failoversPerHour for the {@link FailoverAllowance}
  */
 public record RecoveryKindRule(
         RecoveryKind kind,
         Optional<ClusterFilter> filter,
         String settingName,
         Optional<String> rejectionReason,
-        boolean isObserveOnly) {
+        boolean isObserveOnly,
+        int failoversPerHour) {
 
     /** The cluster policy setting for {@link RecoveryPolicy.Scope#primaryFilter()}. */
     public static final String RECOVER_PRIMARY = "recoverPrimary";
@@ -68,7 +70,8 @@ public record RecoveryKindRule(
                 rule.filter,
                 rule.settingName,
                 rule.rejectionReason,
-                policy.scope().isObserveOnly());
+                policy.scope().isObserveOnly(),
+                policy.durability().failoversPerHour());
     }
 
     private static String describeSemiSyncSetting(RecoveryPolicy.Constraints constraints) {
@@ -85,7 +88,8 @@ public record RecoveryKindRule(
                 Optional.of(filter),
                 filter.isOverride() ? policySettingName : settingName,
                 Optional.empty(),
-                false);
+                false,
+                0);
     }
 
     private static RecoveryKindRule withoutClusterFilter(
@@ -95,11 +99,12 @@ public record RecoveryKindRule(
                 Optional.empty(),
                 settingName,
                 isEnabled ? Optional.empty() : Optional.of(rejectionReason),
-                false);
+                false,
+                0);
     }
 
     public RecoveryKindRule withRejectionReason(String reason) {
-        return new RecoveryKindRule(kind, filter, settingName, Optional.of(reason), isObserveOnly);
+        return new RecoveryKindRule(kind, filter, settingName, Optional.of(reason), isObserveOnly, failoversPerHour);
     }
 
     /** The first filter entry that matches the cluster; empty if none does, or there is no filter. */

@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.run.control;
 
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterDetection;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
 import io.quorate.consensus.statemachine.RecoveryChange.ReplaceRecovery;
@@ -9,6 +10,7 @@ import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.plan.gate.Check;
+import io.quorate.control.act.recovery.plan.gate.FailoverAllowance;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -87,6 +89,9 @@ final class Registration {
             return Optional.of(new NotAttempted(request.uid(), objection.get()));
         }
         Instant now = services.tasks().instant();
+        if (!request.isForced() && !request.isTakeover()) {
+            endAllowedBlocks(request.kind().get(), now);
+        }
         RegisterRecovery registration = new RegisterRecovery(
                 request.uid(),
                 request.kind().get(),
@@ -109,6 +114,28 @@ final class Registration {
                             return Optional.empty();
                         },
                         reason -> Optional.of(new NotAttempted(request.uid(), reason, code)));
+    }
+
+    /** The replicated state knows no policy, and would refuse the recovery for a block that the gate has let pass. */
+    private void endAllowedBlocks(RecoveryKind kind, Instant now) {
+        RecoveryHistory history = services.log().state().recoveries();
+        FailoverAllowance allowance = new FailoverAllowance(
+                context.policy().durability().failoversPerHour(),
+                request.topology(),
+                history.recoveries(),
+                history.serverStatuses().all(),
+                now);
+        for (RecoveryRecord earlier : history.recoveries()) {
+            if (earlier.isActiveAt(now)
+                    && earlier.blocks(kind, failure.key(), failure.clusterName())
+                    && allowance.endsBlockOf(earlier, failure.key())) {
+                commit(new Acknowledge(
+                        new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlier.uid()),
+                        "quorate",
+                        "the cluster was whole and lossless again",
+                        now));
+            }
+        }
     }
 
     private void recordStart(long id, List<Check> checks) {

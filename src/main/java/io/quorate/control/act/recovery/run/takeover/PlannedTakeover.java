@@ -423,7 +423,8 @@ final class PlannedTakeover implements Procedure {
             convergence.leaveOldPrimaryOut("it has transactions that " + plan.target() + " lacks");
         }
         // A server that was silent may have restarted writable. Convergence reads it before it changes anything.
-        boolean isPlanValid = isComplete && !(plan.isByGtid() && (isPrimarySilent || convergence.hasOldPrimaryFailed()));
+        boolean isPlanValid =
+                isComplete && !(plan.isByGtid() && (isPrimarySilent || convergence.hasOldPrimaryFailed()));
         Plan attachment = isPlanValid ? plan.attachOldPrimary(cutover.targetBinlogEnd()) : Plan.EMPTY;
         convergence.attachOthers(List.of(attachment, plan.movesAfterSwitch()));
         runner.runAndReport(plan.events().enablePlan());

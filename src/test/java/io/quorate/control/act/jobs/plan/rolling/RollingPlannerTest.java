@@ -142,7 +142,8 @@ class RollingPlannerTest {
             DurabilityPolicy.ToleratedLoss toleratedLoss, boolean isRuledOut) {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
                 RecoveryPolicy.DEFAULT,
-                new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS_CROSS_DC, 1, false, toleratedLoss, false));
+                new DurabilityPolicy(
+                        DurabilityPolicy.Mode.LOSSLESS_CROSS_DC, 1, false, toleratedLoss, false, false, 0));
 
         ClusterPlan plan = plan("""
                 db1 primary dc=east semi-sync-active semi-sync-timeout=50d clients=1

@@ -225,7 +225,8 @@ class RecoveryGateTest {
                 Optional.of(ClusterFilter.ALL),
                 "RecoverNonWriteableMaster",
                 Optional.empty(),
-                false);
+                false,
+                0);
         RecoveryRecord earlierFailover = completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
         RecoveryGate.Decision decision = RecoveryGate.evaluate(
                 failure("db1"),

@@ -1,0 +1,209 @@
+package io.quorate.sim;
+
+import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.Rebuild;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerLocation;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Ordinary failures of a cluster with the recommended settings, which must need no operator. */
+class UnattendedRecoveryTest {
+
+    /** Each argument is the data center of one server, from db1 on. */
+    private static void run(Flavor flavor, List<String> dataCenters, Consumer<RoleChangeScript> steps) {
+        run(flavor, dataCenters, sim -> {}, steps);
+    }
+
+    private static void run(
+            Flavor flavor, List<String> dataCenters, Consumer<Simulation> settings, Consumer<RoleChangeScript> steps) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1");
+            for (int i = 1; i < dataCenters.size(); i++) {
+                sim.addReplica("db" + (i + 1), "db1");
+            }
+            for (int i = 0; i < dataCenters.size(); i++) {
+                sim.server("db" + (i + 1)).setLocation(new ServerLocation(dataCenters.get(i), "", ""));
+            }
+            RecommendedConfiguration.applyTo(sim);
+            settings.accept(sim);
+            script.start();
+            steps.accept(script);
+        });
+    }
+
+    private static Stream<String> acknowledgers(Simulation sim, String primary) {
+        return LosslessChecks.recordOf(sim, sim.key(primary)).servers().stream().map(InstanceKey::host);
+    }
+
+    private static Stream<FindingCode> warnings(Simulation sim, String host) {
+        return sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster(host)).stream()
+                .filter(finding -> finding.severity() != FindingSeverity.INFO)
+                .map(finding -> FindingCode.valueOf(finding.code().toUpperCase(Locale.ROOT)));
+    }
+
+    private static Optional<SimServer> writer(Simulation sim) {
+        return sim.servers().stream()
+                .filter(server -> server.isUp() && server.isWritable())
+                .findFirst();
+    }
+
+    /** Reboots the primary, and returns whether another server has taken over meanwhile. */
+    private static boolean rebootPrimary(Simulation sim) {
+        SimServer primary = writer(sim).orElseThrow();
+        sim.faults().kill(primary.name());
+        boolean isReplaced = sim.waitUntil(() -> writer(sim).isPresent(), SEVERAL_PROBES);
+        sim.faults().endOutage(primary.name());
+        sim.sleep(SEVERAL_PROBES);
+        return isReplaced;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aWholeClusterFailsOverAgainUpToTheHourlyLimit(Flavor flavor) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+
+            assertThat(rebootPrimary(sim)).isTrue();
+            assertThat(sim.readiness("db2").state()).isEqualTo(Readiness.State.READY);
+            assertThat(warnings(sim, "db2")).doesNotContain(FindingCode.RECOVERY_UNACKNOWLEDGED);
+            assertThat(rebootPrimary(sim)).isTrue();
+            assertThat(rebootPrimary(sim)).isTrue();
+
+            assertThat(sim.readiness("db2").state()).isEqualTo(Readiness.State.NOT_READY);
+            assertThat(warnings(sim, "db2")).contains(FindingCode.RECOVERY_UNACKNOWLEDGED);
+            assertThat(rebootPrimary(sim)).isFalse();
+        });
+    }
+
+    @Test
+    void theBlockLastsWhileTheOldPrimaryIsAway() {
+        run(Flavor.MYSQL, List.of("", "", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.faults().kill("db1");
+            script.awaitCluster("db2", "db3", "db4");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(rebootPrimary(sim)).isFalse();
+        });
+    }
+
+    @Test
+    void theBlockLastsWithoutTheSetting() {
+        run(Flavor.MYSQL, List.of("", "", ""), sim -> sim.configure(DurabilityKeys.FAILOVERS_PER_HOUR, 0), script -> {
+            assertThat(rebootPrimary(script.sim())).isTrue();
+            assertThat(rebootPrimary(script.sim())).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void theLossOfADataCenterThatAlsoHoldsAReplicaIsSurvived(Flavor flavor) {
+        run(flavor, List.of("east", "east", "west", "north"), script -> {
+            Simulation sim = script.sim();
+            Write write = script.commit("db1");
+
+            sim.faults().kill("db1");
+            sim.faults().kill("db2");
+
+            script.awaitCluster("db3", "db4");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aLocalReplicaAcknowledgesOnlyWhileNoRemoteOneCan(Flavor flavor) {
+        run(flavor, List.of("east", "east", "west"), script -> {
+            Simulation sim = script.sim();
+            sim.addLoad(Duration.ofMillis(200));
+            assertThat(acknowledgers(sim, "db1")).containsExactly("db3");
+
+            sim.faults().kill("db3");
+            sim.sleep(SEVERAL_PROBES.multipliedBy(2));
+            script.commit("db1");
+            assertThat(acknowledgers(sim, "db1")).containsExactly("db2");
+            assertThat(LosslessChecks.recordOf(sim, sim.key("db1")).count()).isEqualTo(1);
+
+            sim.faults().endOutage("db3");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(acknowledgers(sim, "db1")).containsExactly("db3");
+        });
+    }
+
+    @Test
+    void aConfigurationWithoutThePreferenceKeepsItsChoiceAndGetsAWarning() {
+        run(
+                Flavor.MYSQL,
+                List.of("east", "east", "west", "north"),
+                sim -> sim.configure(DurabilityKeys.PREFER_REMOTE, false),
+                script -> {
+                    assertThat(acknowledgers(script.sim(), "db1")).contains("db2");
+                    assertThat(warnings(script.sim(), "db1")).contains(FindingCode.DURABILITY_AT_RISK);
+                });
+    }
+
+    @Test
+    void aPrimaryThatFailsDuringTheRebuildOfAnAcknowledgerIsReplaced() {
+        run(Flavor.MYSQL, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.network().setCloneTime(Duration.ofMinutes(1));
+            sim.faults().stopReplica("db3");
+            script.commit("db1");
+            sim.sleep(SEVERAL_PROBES);
+            CopyOptions erase = new CopyOptions(true, false, 0, Optional.empty(), false);
+            var unused = sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(OperationRequest.of(new Rebuild(sim.key("db3"), sim.key("db1"), erase), "test"));
+            sim.await("the erasure", () -> sim.server("db3").heldWrites().isEmpty());
+            assertThat(acknowledgers(sim, "db1")).containsExactly("db2");
+            Write write = script.commit("db1");
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2");
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aDowntimedReplicaLeavesTheAcknowledgersBeforeItIsShutDown(Flavor flavor) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.addLoad(Duration.ofMillis(200));
+            Instant now = sim.clock().instant();
+            sim.commit(new MetadataChange.BeginDowntime(
+                    new Downtime(sim.key("db3"), "dba", "upgrade", now, now.plus(Duration.ofHours(1)))));
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().kill("db3");
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2");
+        });
+    }
+}
