@@ -56,6 +56,7 @@ public final class ReservedTags {
             new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),
             new Row(LostCommits.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(LostTransactions.INTACT_TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(LosslessEnd.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(WAS_WRITABLE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),

@@ -30,6 +30,7 @@ class ReservedStateTest {
             "writable-before-restart",
             "lost-commits",
             "intact-restart",
+            "lossless-until",
             "semi-sync-pending",
             "replaced-source",
             "undo-pending");

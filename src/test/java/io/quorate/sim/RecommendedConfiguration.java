@@ -14,7 +14,7 @@ import java.util.Map;
 public final class RecommendedConfiguration {
 
     private static final String SIMULATED_PARTS =
-            "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|Raft.*|BackendDB|SQLite3.*|MySQLTopology.*";
+            "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|Raft.*|BackendDB|SQLite3.*|ErrantTransactionsDirectory|MySQLTopology.*";
 
     private static final Map<String, Object> VALUES = read();
 

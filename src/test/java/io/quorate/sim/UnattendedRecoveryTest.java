@@ -12,6 +12,7 @@ import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.server.Flavor;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Ordinary failures of a cluster with the recommended settings, which must need no operator. */
@@ -58,8 +60,12 @@ class UnattendedRecoveryTest {
         return LosslessChecks.recordOf(sim, sim.key(primary)).servers().stream().map(InstanceKey::host);
     }
 
+    private static Stream<Finding> findings(Simulation sim, String host) {
+        return sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster(host)).stream();
+    }
+
     private static Stream<FindingCode> warnings(Simulation sim, String host) {
-        return sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster(host)).stream()
+        return findings(sim, host)
                 .filter(finding -> finding.severity() != FindingSeverity.INFO)
                 .map(finding -> FindingCode.valueOf(finding.code().toUpperCase(Locale.ROOT)));
     }
@@ -205,5 +211,49 @@ class UnattendedRecoveryTest {
 
             script.awaitCluster("db2");
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MYSQL, ONCE, true",
+        "MARIADB, ONCE, true",
+        "MYSQL, WITH_A_COMMIT, false",
+        "MARIADB, WITH_A_COMMIT, false",
+        "MYSQL, TWICE, false",
+        "MARIADB, TWICE, false"
+    })
+    void onlyCommitsThatWaitedAtTheCrashAreCalledUnacknowledged(Flavor flavor, Restart restart, boolean isProven) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.network().cut("db1", "db2");
+            sim.network().cut("db1", "db3");
+            Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
+            sim.sleep(Duration.ofMillis(10));
+            sim.faults().kill("db1");
+            script.awaitCluster("db2", "db3");
+            sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
+
+            sim.faults().restart("db1", /* isWritable= */ restart != Restart.ONCE, 0);
+            if (restart != Restart.ONCE) {
+                script.commit("db1");
+            }
+            if (restart == Restart.TWICE) {
+                script.restart("db1", /* isWritable= */ false, 0);
+            }
+            sim.nodeNames().forEach(node -> sim.network().heal(node, "db1"));
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(waiting.isAcknowledged()).isFalse();
+            assertThat(warnings(sim, "db2")).contains(FindingCode.ERRANT_TRANSACTIONS);
+            assertThat(findings(sim, "db2").anyMatch(finding -> finding.is(FindingCode.UNACKNOWLEDGED_TRANSACTIONS)))
+                    .isEqualTo(isProven);
+        });
+    }
+
+    enum Restart {
+        ONCE,
+        WITH_A_COMMIT,
+        /** A commit in between. */
+        TWICE
     }
 }

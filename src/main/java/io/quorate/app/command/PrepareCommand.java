@@ -255,7 +255,10 @@ public final class PrepareCommand implements Callable<Integer> {
                     config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0
                             || config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE);
                 case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
-                case CLONE -> Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN));
+                case CLONE ->
+                    Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN))
+                            || !config.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
+                                    .isEmpty();
                 case ADMIN_INTERFACE -> false;
             };
             if (isConfigured) {

@@ -73,6 +73,15 @@ final class Actions {
         return command(Kind.SHOW_READINESS, description, "policy", argument(cluster), "set", new Option(assignment));
     }
 
+    static FindingAction rebuild(InstanceKey server) {
+        return command(
+                Kind.SHOW_SERVER,
+                "Rebuild the server. That exports the transactions, and replaces all its data.",
+                "rebuild",
+                server,
+                new Option("--erase"));
+    }
+
     static FindingAction recoverAcceptingLoss(InstanceKey primary, InstanceKey successor) {
         return command(
                 Kind.SHOW_READINESS,

@@ -22,7 +22,8 @@ final class CopyFindings {
             FindingCode.REPLICATION_STOPPED,
             FindingCode.SERVER_LEFT_BEHIND,
             FindingCode.SERVER_REPLACED,
-            FindingCode.ERRANT_TRANSACTIONS);
+            FindingCode.ERRANT_TRANSACTIONS,
+            FindingCode.UNACKNOWLEDGED_TRANSACTIONS);
 
     private CopyFindings() {}
 

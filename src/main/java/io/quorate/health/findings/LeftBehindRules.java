@@ -21,8 +21,11 @@ final class LeftBehindRules {
     private LeftBehindRules() {}
 
     static List<DraftFinding> evaluate(ClusterFacts facts, LeftBehindServers.Server server) {
-        Optional<DraftFinding> errant =
-                ServerRules.errantTransactions(facts, server.member()).filter(finding -> !server.isReplaced());
+        List<DraftFinding> unacknowledged = UnacknowledgedTransactions.findings(facts, server);
+        List<DraftFinding> errant = unacknowledged.isEmpty() && !server.isReplaced()
+                ? ServerRules.errantTransactions(facts, server.member()).stream()
+                        .toList()
+                : unacknowledged;
         DraftFinding state = state(facts, server);
         // A server with errant transactions cannot rejoin, so the suggestion to rejoin is left out.
         boolean isStateRelevant = errant.isEmpty() || state.code() == FindingCode.FENCED_SERVER_WRITABLE;

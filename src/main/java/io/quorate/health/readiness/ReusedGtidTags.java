@@ -8,6 +8,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -24,6 +25,9 @@ import java.util.Optional;
  */
 final class ReusedGtidTags {
 
+    /** What is known about a failed primary's transactions. It is of no use once that server has rejoined. */
+    private static final List<String> TAGS_OF_FORMER_PRIMARIES = List.of(LostTransactions.INTACT_TAG, LosslessEnd.TAG);
+
     private ReusedGtidTags() {}
 
     static List<MetadataChange> changes(FleetView fleet) {
@@ -38,13 +42,15 @@ final class ReusedGtidTags {
                 if (LostTransactions.isTaggedWithReusedGtids(member) && isObsolete(member, cluster, history)) {
                     changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
                 }
-                if (member.annotations().tags().containsKey(LostTransactions.INTACT_TAG)
-                        && !isBeingReplaced(member.key(), history)
-                        && history.serverStatuses()
-                                .of(member.key())
-                                .filter(ServerStatus::isUnresolved)
-                                .isEmpty()) {
-                    changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.INTACT_TAG));
+                for (String tag : TAGS_OF_FORMER_PRIMARIES) {
+                    if (member.annotations().tags().containsKey(tag)
+                            && !isBeingReplaced(member.key(), history)
+                            && history.serverStatuses()
+                                    .of(member.key())
+                                    .filter(ServerStatus::isUnresolved)
+                                    .isEmpty()) {
+                        changes.add(new MetadataChange.DeleteTag(member.key(), tag));
+                    }
                 }
             }
         }

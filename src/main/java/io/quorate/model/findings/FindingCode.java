@@ -59,6 +59,7 @@ public enum FindingCode {
     SERVER_REPLACED(WARNING, OUTSIDE, "Another server answers at the address of a former primary or lost replica."),
     SERVER_LEFT_BEHIND(WARNING, QUORATE, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, OUTSIDE, "A server has transactions that its source or the current primary lacks."),
+    UNACKNOWLEDGED_TRANSACTIONS(INFO, OUTSIDE, "No client saw the errant transactions of a former primary succeed."),
     DATA_ERROR(
             WARNING,
             OUTSIDE,

@@ -3,6 +3,7 @@ package io.quorate.model.health;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
@@ -65,6 +66,7 @@ public enum Condition {
             ReservedTags.WAS_WRITABLE_TAG,
             LostCommits.TAG,
             LostTransactions.INTACT_TAG,
+            LosslessEnd.TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,

@@ -12,15 +12,18 @@ import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
 import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.RequiredGtids;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +58,26 @@ public final class PromotionChanges {
         List<Change> changes = new ArrayList<>(forTakeover(successor, held, services));
         changes.addAll(
                 downtimes(List.of(request.failure().key()), services.tasks().instant()));
+        request.topology()
+                .member(request.failure().key())
+                .flatMap(this::recordLosslessEnd)
+                .ifPresent(changes::add);
         return changes;
+    }
+
+    private Optional<Change> recordLosslessEnd(Member failed) {
+        Optional<String> binlogFile = failed.instance()
+                .filter(server -> policy.durability().isLossless()
+                        && Acknowledgers.of(failed)
+                                .filter(Acknowledgers::isGuaranteed)
+                                .isPresent()
+                        && SemiSyncVerdict.of(server).guaranteedCount() > 0)
+                .map(server -> server.binaryLog().coordinates().file())
+                .filter(file -> !file.isEmpty());
+        return binlogFile
+                .<Change>map(file -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, file))
+                .or(() -> LosslessEnd.of(failed)
+                        .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
     }
 
     /**

@@ -1,0 +1,65 @@
+package io.quorate.health.findings;
+
+import io.quorate.base.text.Plurals;
+import io.quorate.control.observe.readmodel.ErrantServers;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.model.Instance;
+import io.quorate.model.LosslessEnd;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingCode;
+import io.quorate.model.gtid.GtidSet;
+import java.util.List;
+
+/** The findings for a returned primary whose errant transactions were provably still waiting for a replica when it failed. */
+final class UnacknowledgedTransactions {
+
+    private UnacknowledgedTransactions() {}
+
+    /** Empty without that proof. The warning keeps the code of any errant transactions, on which monitoring systems match. */
+    static List<DraftFinding> findings(ClusterFacts facts, LeftBehindServers.Server server) {
+        Member member = server.member();
+        GtidSet errant = facts.errantTransactions().get(member.key());
+        Instance returned = member.instance().orElse(null);
+        if (errant == null
+                || returned == null
+                || server.isReplaced()
+                || !wasReplacedWithoutLoss(facts, server)
+                || LostTransactions.isTaggedWithReusedGtids(member)
+                || LosslessEnd.of(member)
+                        .filter(end -> end.covers(errant, returned))
+                        .isEmpty()) {
+            return List.of();
+        }
+        FindingAction rebuild = returned.version().hasClonePlugin()
+                ? Actions.rebuild(member.key())
+                : Actions.showServer("Restore the server from a backup, or rebuild it with a CopyProcesses hook.");
+        return List.of(
+                facts.finding(
+                        FindingCode.ERRANT_TRANSACTIONS,
+                        member,
+                        "Former primary " + member.key() + " cannot rejoin, because it has "
+                                + (ErrantServers.isCountExact(errant) ? "" : "at least ")
+                                + Plurals.of(ErrantServers.minimumCount(errant), "transaction")
+                                + " that no client saw succeed",
+                        rebuild),
+                facts.finding(
+                        FindingCode.UNACKNOWLEDGED_TRANSACTIONS,
+                        member,
+                        "The failover of " + member.key() + " has lost no acknowledged commit",
+                        rebuild));
+    }
+
+    private static boolean wasReplacedWithoutLoss(ClusterFacts facts, LeftBehindServers.Server server) {
+        return server.status()
+                .flatMap(status -> facts.history().recovery(status.recoveryUid()))
+                .filter(failover -> failover.kind() == RecoveryKind.PRIMARY
+                        && failover.failure().key().equals(server.member().key()))
+                .flatMap(RecoveryRecord::result)
+                .filter(RecoveryRecord.Result::isSuccessful)
+                .isPresent();
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.model;
+
+import io.quorate.model.gtid.GtidSet;
+import java.util.Optional;
+
+/**
+ * The record that a failed primary's commits waited for replicas up to its failure. Stored in a tag of that server. A
+ * failover that loses nothing then shows that no client saw its remaining transactions succeed.
+ *
+ * @param binlogFile the file that the primary was writing at its last probe
+ */
+public record LosslessEnd(String binlogFile) {
+
+    public static final String TAG = "lossless-until";
+
+    public static Optional<LosslessEnd> of(Member formerPrimary) {
+        return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).map(LosslessEnd::new);
+    }
+
+    /**
+     * Whether the returned server wrote these transactions before its failure. Each start begins a new file, so a later
+     * file than the next one leaves room for a time in which the server took writes without semi-sync.
+     */
+    public boolean covers(GtidSet transactions, Instance returned) {
+        return returned.gtid()
+                .binlogStart()
+                .filter(start -> fileNumber(start.file()) == fileNumber(binlogFile) + 1)
+                .filter(start -> start.previousGtids().getClass() == transactions.getClass()
+                        && start.previousGtids().contains(transactions))
+                .isPresent();
+    }
+
+    private static long fileNumber(String file) {
+        return BinlogCoordinates.binary(file, 0).fileNumber();
+    }
+}
