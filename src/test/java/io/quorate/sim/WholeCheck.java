@@ -103,7 +103,8 @@ final class WholeCheck {
     private boolean hasCandidateWithUnexplainedWrites() {
         return checked.servers().stream()
                 .anyMatch(server -> faults.mayHaveReusedErrantGtids(server)
-                        && sim.state().recoveries().serverStatuses().isFenced(server.key())
+                        && (sim.state().recoveries().serverStatuses().isFenced(server.key())
+                                || sim.tags(server.name()).containsKey(PendingUndo.TAG))
                         && !cluster.primary().heldWrites().containsAll(server.heldWrites()));
     }
 
