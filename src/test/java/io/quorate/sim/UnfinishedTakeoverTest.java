@@ -262,4 +262,24 @@ class UnfinishedTakeoverTest {
             assertThat(sim.server("db1").isReadOnly()).isTrue();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aClusterDowntimeFromBeforeATakeoverDoesNotKeepItsOldPrimaryOut(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            new SimOperator(sim, sim.checkedCluster(sim.server("db1"))).beginClusterDowntime();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().kill("db1"));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            sim.faults().endOutage("db1");
+
+            script.awaitCluster("db2", "db1", "db3");
+        });
+    }
 }

@@ -110,7 +110,11 @@ final class RejoinRules {
                 || (isUnfinishedTakeover
                         ? facts.hasDowntimeSince(facts.key(), recovery.startedAt())
                         : facts.isDowntimedByOperator())
-                || primary.filter(member -> acceptsReplicas(member, facts.now()))
+                || primary.flatMap(member -> member.annotations().clusterDowntimeAt(facts.now()))
+                        .filter(downtime ->
+                                !isUnfinishedTakeover || downtime.begins().isAfter(recovery.startedAt()))
+                        .isPresent()
+                || primary.filter(RejoinRules::acceptsReplicas)
                         .filter(member -> !status.has(ServerStatus.Flag.REJOIN_REFUSED) || hasAllOf(member, server))
                         .isEmpty()) {
             return Optional.empty();
@@ -164,9 +168,8 @@ final class RejoinRules {
      * Whether servers may rejoin below this primary. A read-only primary does not qualify, because an operator may have
      * promoted yet another server without Quorate.
      */
-    private static boolean acceptsReplicas(Member primary, Instant now) {
-        return primary.annotations().clusterDowntimeAt(now).isEmpty()
-                && primary.isLastCheckValid()
+    private static boolean acceptsReplicas(Member primary) {
+        return primary.isLastCheckValid()
                 && primary.instance().filter(server -> !server.isReadOnly()).isPresent();
     }
 }
