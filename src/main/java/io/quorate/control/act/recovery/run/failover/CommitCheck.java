@@ -9,6 +9,7 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.run.Blockages;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Blockage;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
@@ -70,11 +71,7 @@ final class CommitCheck {
             if (deadline.isExpired()) {
                 return Optional.of(cannotCommitMessage("semi-sync needs "
                         + Plurals.of(semiSync.waitForReplicas(), "acknowledging replica") + " and has "
-                        + semiSync.sourceClients() + ". Commits resume when enough replicas connect;"
-                        + " to commit without acknowledgements, "
-                        + (context.policy().durability().isManaged()
-                                ? "set onTooFewReplicas=continue in the cluster's policy"
-                                : "run disable-semi-sync-master")));
+                        + semiSync.sourceClients() + ". " + describeResumption()));
             }
             tasks.sleep(PROBE_INTERVAL);
         }
@@ -99,5 +96,16 @@ final class CommitCheck {
 
     private String cannotCommitMessage(String reason) {
         return primary + WriteOutage.CANNOT_COMMIT + reason;
+    }
+
+    private String describeResumption() {
+        DurabilityPolicy durability = context.policy().durability();
+        if (durability.isManaged() && !durability.blocksWrites()) {
+            return "Quorate lets commits continue within seconds, and without acknowledgements if no replica connects";
+        }
+        return "Commits resume when enough replicas connect; to commit without acknowledgements, "
+                + (durability.isManaged()
+                        ? "set onTooFewReplicas=continue in the cluster's policy"
+                        : "run disable-semi-sync-master");
     }
 }
