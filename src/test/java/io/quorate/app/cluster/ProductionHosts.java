@@ -203,8 +203,7 @@ final class ProductionHosts implements AutoCloseable {
             for (String request : lines) {
                 switch (request) {
                     case "restart mysql" -> restartServer(name);
-                    case "restart haproxy" ->
-                        startService(name, "haproxy", "root", "exec haproxy -W -db -f /etc/haproxy/haproxy.cfg");
+                    case "restart haproxy" -> startProxy();
                     case "enable --now quorate", "restart quorate" -> startNode(name);
                     default -> throw new AssertionError("unexpected on " + name + ": systemctl " + request);
                 }
@@ -220,6 +219,53 @@ final class ProductionHosts implements AutoCloseable {
                 StandardCopyOption.REPLACE_EXISTING);
         server.stop();
         server.start();
+    }
+
+    /** Starts the server, node or proxy of that host, unless it is running. A paused server resumes. */
+    void boot(String name) throws IOException {
+        if (SERVERS.contains(name)) {
+            if (server(name).isRunning()) {
+                server(name).resume();
+            } else {
+                server(name).start();
+            }
+        } else if (!service(name).isAlive()) {
+            if (name.equals(PROXY)) {
+                startProxy();
+            } else {
+                startNode(name);
+            }
+        }
+    }
+
+    /** Sends SIGKILL to the server, node or proxy of that host. */
+    void crash(String name) {
+        if (SERVERS.contains(name)) {
+            server(name).kill();
+        } else {
+            kill(service(name));
+        }
+    }
+
+    void shutDown(String name) {
+        if (SERVERS.contains(name)) {
+            server(name).stop();
+        } else {
+            terminate(service(name));
+        }
+    }
+
+    private Process service(String name) {
+        return Objects.requireNonNull(services.get(name + (name.equals(PROXY) ? "-haproxy" : "-quorate")), name);
+    }
+
+    private static void terminate(Process process) {
+        process.destroy();
+        process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    private void startProxy() throws IOException {
+        startService(PROXY, "haproxy", "root", "exec haproxy -W -db -f /etc/haproxy/haproxy.cfg");
     }
 
     private void startNode(String name) throws IOException {
@@ -238,8 +284,7 @@ final class ProductionHosts implements AutoCloseable {
         String id = name + "-" + service;
         Process earlier = services.get(id);
         if (earlier != null) {
-            earlier.destroy();
-            earlier.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+            terminate(earlier);
         }
         services.put(
                 id,

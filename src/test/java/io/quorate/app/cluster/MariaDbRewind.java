@@ -1,0 +1,49 @@
+package io.quorate.app.cluster;
+
+import io.quorate.app.ProxiedLoad;
+import io.quorate.demo.sandbox.SandboxServer;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Stands in for the restore of a MariaDB server from a backup. It works only for a former primary whose errant transactions are
+ * inserts of a {@link ProxiedLoad}.
+ */
+final class MariaDbRewind {
+
+    private MariaDbRewind() {}
+
+    static void run(SandboxServer formerPrimary, SandboxServer primary) throws SQLException {
+        Set<Long> errantRows = rows(formerPrimary);
+        errantRows.removeAll(rows(primary));
+        String[] last =
+                formerPrimary.queryOne("SELECT @@gtid_binlog_pos").orElseThrow().split("-");
+        String common = last[0] + "-" + last[1] + "-" + (Long.parseLong(last[2]) - errantRows.size());
+        try (Connection connection = formerPrimary.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET SESSION sql_log_bin = 0");
+            for (long row : errantRows) {
+                statement.execute("DELETE FROM " + ProxiedLoad.TABLE + " WHERE n = " + row);
+            }
+            statement.execute("RESET MASTER");
+            statement.execute("SET GLOBAL gtid_binlog_state = '" + common + "'");
+            statement.execute("SET GLOBAL gtid_slave_pos = '" + common + "'");
+        }
+    }
+
+    private static Set<Long> rows(SandboxServer server) throws SQLException {
+        Set<Long> numbers = new HashSet<>();
+        try (Connection connection = server.connect();
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("SELECT n FROM " + ProxiedLoad.TABLE)) {
+            while (rows.next()) {
+                numbers.add(rows.getLong(1));
+            }
+        }
+        return numbers;
+    }
+}

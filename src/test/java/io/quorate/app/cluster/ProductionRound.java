@@ -1,0 +1,253 @@
+package io.quorate.app.cluster;
+
+import static io.quorate.app.cluster.ProductionHosts.NODES;
+import static io.quorate.app.cluster.ProductionHosts.PROXY;
+import static io.quorate.app.cluster.ProductionHosts.SERVERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.ProxiedLoad;
+import io.quorate.app.cluster.ProductionSoak.Event;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** One event of the {@link ProductionSoak}, judged by an application that writes through the proxy. */
+final class ProductionRound {
+
+    /** From the moment at which it is provably safe to take writes. */
+    private static final Duration RESUME_LIMIT = Duration.ofSeconds(30);
+
+    private static final Duration RETURN_LIMIT = Duration.ofMinutes(3);
+    private static final int CLIENTS = 8;
+
+    private final ProductionHosts hosts;
+    private final Random random;
+    private final String primary;
+    private final String replica;
+    private String help = "";
+
+    ProductionRound(ProductionHosts hosts, Random random) {
+        this.hosts = hosts;
+        this.random = random;
+        this.primary = onlyWritableServer();
+        this.replica =
+                SERVERS.stream().filter(name -> !name.equals(primary)).toList().get(random.nextInt(2));
+    }
+
+    /** Returns a line for the report. */
+    String run(Event event) throws IOException, SQLException, InterruptedException {
+        ProxiedLoad.prepare(hosts.server(primary));
+        Duration wait;
+        try (ProxiedLoad load =
+                ProxiedLoad.connectingPerTransaction(new InstanceKey(hosts.address(PROXY), 3306), CLIENTS)) {
+            awaitWrites(load);
+            Thread.sleep(500 + random.nextInt(2_000));
+            wait = cause(event, load);
+            for (String host : everyHost()) {
+                hosts.boot(host);
+            }
+            awaitWholeCluster();
+            awaitWrites(load);
+            load.stop();
+            assertThat(load.audit(hosts.server(onlyWritableServer()))).isEqualTo(new ProxiedLoad.Audit(0, 0));
+        }
+        await("equal tables")
+                .atMost(RETURN_LIMIT)
+                .until(() -> SERVERS.stream()
+                                .map(name -> hosts.server(name)
+                                        .queryColumn("CHECKSUM TABLE " + ProxiedLoad.TABLE, "Checksum"))
+                                .distinct()
+                                .count()
+                        == 1);
+        return "writes after %5d ms, %s -> %s%s".formatted(wait.toMillis(), primary, onlyWritableServer(), help);
+    }
+
+    /** Returns how long the application waited once writes were provably safe. */
+    private Duration cause(Event event, ProxiedLoad load) throws IOException, SQLException, InterruptedException {
+        switch (event) {
+            case PRIMARY_CRASHES -> hosts.crash(primary);
+            case PRIMARY_REBOOTS -> {
+                hosts.shutDown(primary);
+                hosts.boot(primary);
+            }
+            case REPLICA_CRASHES -> hosts.crash(replica);
+            case SITE_IS_LOST -> loseSiteOf(replica);
+            case PRIMARYS_SITE_IS_LOST -> loseSiteOf(primary);
+            case POWER_CUT -> {
+                everyHost().forEach(hosts::crash);
+                bootInAnyOrder(everyHost());
+            }
+            case SHUTDOWN -> {
+                for (String host : everyHost()) {
+                    hosts.shutDown(host);
+                    Thread.sleep(random.nextInt(2_000));
+                }
+                bootInAnyOrder(everyHost());
+            }
+            case PRIMARY_AND_REPLICA_CRASH -> {
+                hosts.crash(replica);
+                hosts.crash(primary);
+                Thread.sleep(3_000);
+                bootInAnyOrder(shuffled(Stream.of(primary, replica)));
+            }
+            case PRIMARY_CRASHES_DURING_A_BACKUP -> {
+                try (Connection backup = hosts.server(replica).connect();
+                        Statement statement = backup.createStatement()) {
+                    statement.execute("FLUSH TABLES WITH READ LOCK");
+                    Thread.sleep(3_000);
+                    hosts.crash(primary);
+                    return awaitWrites(load);
+                }
+            }
+            case REPLICA_IS_REBUILT -> {
+                requireSuccess(client("stop-replica " + replica + ".example.com:3306"));
+                rebuild(replica, "quorate-client rebuild " + replica + ".example.com:3306 --erase");
+            }
+        }
+        return awaitWrites(load);
+    }
+
+    private void loseSiteOf(String server) {
+        hosts.server(server).pause();
+        hosts.crash(NODES.get(SERVERS.indexOf(server)));
+    }
+
+    private List<String> everyHost() {
+        return shuffled(Stream.of(SERVERS, NODES, List.of(PROXY)).flatMap(List::stream));
+    }
+
+    private List<String> shuffled(Stream<String> names) {
+        List<String> list = new ArrayList<>(names.toList());
+        Collections.shuffle(list, random);
+        return list;
+    }
+
+    private void bootInAnyOrder(List<String> names) throws IOException, InterruptedException {
+        for (String name : names) {
+            Thread.sleep(random.nextInt(2_000));
+            hosts.boot(name);
+        }
+    }
+
+    /** Each client may still get one answer from before the event. */
+    private static Duration awaitWrites(ProxiedLoad load) {
+        long start = System.nanoTime();
+        int count = load.acknowledgedCount();
+        await("clients commit through the proxy")
+                .atMost(RESUME_LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> load.acknowledgedCount() > count + 2 * CLIENTS);
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    /** Helps only a former primary whose errant transactions no client saw succeed. */
+    private void awaitWholeCluster() throws IOException, SQLException, InterruptedException {
+        long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
+        while (true) {
+            Thread.sleep(2_000);
+            List<JsonNode> findings = findings();
+            JsonNode unacknowledged = findings.stream()
+                    .filter(finding -> finding.path("code").asText().equals("unacknowledged_transactions"))
+                    .findFirst()
+                    .orElse(null);
+            if (unacknowledged != null) {
+                repair(unacknowledged);
+            } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
+                    && replicatingCount() == SERVERS.size() - 1
+                    && client("readiness shop").status() == 0) {
+                help += findings.stream().anyMatch(ProductionRound::asksForReview) ? "; a recovery awaits review" : "";
+                return;
+            }
+            assertThat(deadline - System.nanoTime())
+                    .as("the cluster is whole again")
+                    .isPositive();
+        }
+    }
+
+    private static boolean isInformation(JsonNode finding) {
+        return finding.path("severity").asText().equals("info");
+    }
+
+    /** An unsuccessful attempt stays a warning until it is acknowledged, also after the cluster has recovered. */
+    private static boolean asksForReview(JsonNode finding) {
+        return finding.path("code").asText().equals("recovery_failed");
+    }
+
+    private long replicatingCount() {
+        return SERVERS.stream()
+                .filter(name -> hosts.server(name).replication().isRunning())
+                .count();
+    }
+
+    private List<JsonNode> findings() throws IOException {
+        Commands.Outcome reply = onWorkstation("curl -fsS --max-time 5 --cacert \"$QUORATE_CA\""
+                + " -u \"$QUORATE_AUTH_USER:$QUORATE_AUTH_PASSWORD\" https://node1.example.com:3000/api/v2/findings");
+        return reply.status() == 0 ? new ObjectMapper().readTree(reply.output()).findParents("code") : List.of();
+    }
+
+    private void repair(JsonNode finding) throws IOException, SQLException, InterruptedException {
+        String server = SERVERS.stream()
+                .filter(name -> finding.toString().contains(name + ".example.com"))
+                .findFirst()
+                .orElseThrow();
+        JsonNode command = finding.findValue("command");
+        if (command != null && command.isTextual()) {
+            rebuild(server, command.asText());
+            help += "; " + server + " rebuilt as advised";
+        } else {
+            MariaDbRewind.run(hosts.server(server), hosts.server(onlyWritableServer()));
+            requireSuccess(client("rejoin " + server + ".example.com:3306"));
+            help += "; " + server + " restored by hand";
+        }
+    }
+
+    /** The server has no supervisor, so it stays down after the clone. */
+    private void rebuild(String server, String command) throws IOException, InterruptedException {
+        CompletableFuture<Commands.Outcome> outcome = CompletableFuture.supplyAsync(() -> onWorkstation(command));
+        while (!outcome.isDone()) {
+            Thread.sleep(200);
+            hosts.boot(server);
+        }
+        requireSuccess(outcome.join());
+    }
+
+    String status() {
+        return client("status").output() + client("why shop").output();
+    }
+
+    private Commands.Outcome client(String arguments) {
+        return onWorkstation("quorate-client " + arguments);
+    }
+
+    private Commands.Outcome onWorkstation(String command) {
+        return hosts.runOn("workstation", "cd /tmp && " + ProductionPage.LOGIN + command);
+    }
+
+    private static void requireSuccess(Commands.Outcome outcome) {
+        assertThat(outcome.status()).as(outcome.output()).isZero();
+    }
+
+    private String onlyWritableServer() {
+        List<String> writable = SERVERS.stream()
+                .filter(name -> {
+                    SandboxServer server = hosts.server(name);
+                    return server.isRunning() && !server.reportsReadOnly();
+                })
+                .toList();
+        assertThat(writable).as("writable servers").hasSize(1);
+        return writable.get(0);
+    }
+}
