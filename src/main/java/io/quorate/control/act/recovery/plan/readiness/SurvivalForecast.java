@@ -15,9 +15,9 @@ import io.quorate.model.nodes.PeerNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
@@ -76,8 +76,8 @@ public final class SurvivalForecast {
     }
 
     /** Empty unless the place of every server is known, because the others could be in any data center. */
-    private SortedSet<String> dataCenters() {
-        SortedSet<String> names = new TreeSet<>();
+    private NavigableSet<String> dataCenters() {
+        NavigableSet<String> names = new TreeSet<>();
         topology.members().forEach(member -> names.add(member.location().dataCenter()));
         voters().forEach(entry -> entry.node().dataCenter().ifPresent(names::add));
         return names.contains("") ? new TreeSet<>() : names;
