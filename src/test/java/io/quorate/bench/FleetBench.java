@@ -129,6 +129,10 @@ public final class FleetBench {
                     measureFindings(leader);
                 }
                 failRealPrimary(fleet, realCluster);
+                Waiting.pause(Duration.ofSeconds(25));
+                Report.line(
+                        "since a third began to hang: %d live servers probed, longest gap %.1f s (target: at most 15)",
+                        fleet.probedServerCount(), fleet.longestProbeGap().toMillis() / 1e3);
                 measure("after the failure", fleet, nodeProcesses, 8);
                 Report.line(
                         "simulated servers promoted: %d; writable: %d; overload warnings: %d; load average: %s",
@@ -254,6 +258,7 @@ public final class FleetBench {
     private static void failRealPrimary(SimulatedFleet fleet, SandboxTopology realCluster)
             throws SQLException, TimeoutException {
         try (FirstWriter writer = new FirstWriter(realCluster.replicas())) {
+            fleet.resetCounters();
             fleet.makeUnresponsive(fleet.servers(cluster -> cluster % 3 == 0));
             Waiting.pause(Duration.ofSeconds(2));
             Instant killTime = Instant.now();

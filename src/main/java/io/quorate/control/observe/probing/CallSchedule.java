@@ -20,12 +20,6 @@ final class CallSchedule {
     /** While commits wait, only further probes show whether any completes. */
     private static final Duration STALL_PROBE_INTERVAL = Duration.ofSeconds(1);
 
-    /**
-     * A regular probe gives way to a large outage at most this many times in a row.
-     * The next result then arrives before the last one counts as stale.
-     */
-    private static final int MAX_POSTPONED_POLLS = 3;
-
     /** In a large fleet, a keep-alive ping follows the last call only after this many ping intervals of a source. */
     private static final int PING_INTERVALS_PER_KEEP_ALIVE = 8;
 
@@ -86,12 +80,16 @@ final class CallSchedule {
         if (isRetryAfterPreemption || (isRequested && hasTimedOut)) {
             return Priority.RETRY;
         }
-        if (isRequested) {
-            return state.observation().upstream().filter(sources::isTimingOut).isPresent()
-                    ? Priority.REPLICA_OF_TIMED_OUT_SOURCE
-                    : requestPriority;
+        if (!isRequested && state.isFailing()) {
+            return Priority.DEAD;
         }
-        return state.isFailing() ? Priority.DEAD : Priority.ROUTINE;
+        if (state.observation().upstream().filter(sources::isTimingOut).isPresent()) {
+            return Priority.REPLICA_OF_TIMED_OUT_SOURCE;
+        }
+        if (isRequested) {
+            return requestPriority;
+        }
+        return sources.isLargeOutage(now()) && hasMissedAPoll(state) ? Priority.OVERDUE : Priority.ROUTINE;
     }
 
     /** The time until the next regular probe. */
@@ -103,16 +101,15 @@ final class CallSchedule {
 
     /** Whether a regular probe that is due waits for another poll interval. */
     boolean postponesProbe(ProberState state) {
+        boolean mayWait = (givesWayToOutage(state) && !hasMissedAPoll(state)) || isOwnersResultLikelyQueued(state);
+        return mayWait && state.observation().isLastCheckValid() && !hasCommitStall(state);
+    }
+
+    /** The timers of a busy node are late, so this allows half an interval more. */
+    private boolean hasMissedAPoll(ProberState state) {
         Observation last = state.observation();
-        // The timers of a busy node are late, so allow half an interval more.
-        Duration maxAge = settings()
-                .pollPeriod()
-                .multipliedBy(2L * MAX_POSTPONED_POLLS + 1)
-                .dividedBy(2);
-        return (givesWayToOutage(state) || isOwnersResultLikelyQueued(state))
-                && last.isLastCheckValid()
-                && !hasCommitStall(state)
-                && last.isCheckedWithin(maxAge, now());
+        return last.isLastCheckValid()
+                && !last.isCheckedWithin(settings().pollPeriod().multipliedBy(3).dividedBy(2), now());
     }
 
     /**

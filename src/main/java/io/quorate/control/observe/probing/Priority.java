@@ -8,6 +8,8 @@ enum Priority {
     REQUESTED,
     /** Pings and regular probes of healthy sources. */
     SOURCE,
+    /** Regular probes of reachable replicas that a large outage has delayed for a poll interval. */
+    OVERDUE,
     /**
      * After several consecutive {@code REQUESTED} calls to one server, further calls get this lower priority. They
      * continue for as long as the server's failure lasts, and must not delay the first calls to another failing server.
@@ -15,7 +17,7 @@ enum Priority {
     REPEATED,
     /** Further attempts to reach a source that has timed out. */
     TIMED_OUT_SOURCE,
-    /** Requested probes of the replicas of a source that has timed out. They are likely to time out too. */
+    /** Probes of the replicas of a source that has timed out. They are likely to time out too. */
     REPLICA_OF_TIMED_OUT_SOURCE,
     /** Regular probes of replicas, and first probes. */
     ROUTINE,
@@ -34,6 +36,9 @@ enum Priority {
 
     /** Whether a hung probe of a replica at this priority is interrupted when other calls are waiting for a thread. */
     boolean isPreemptible() {
-        return this == REQUESTED || this == REPEATED || this == REPLICA_OF_TIMED_OUT_SOURCE || this == ROUTINE;
+        return switch (this) {
+            case REQUESTED, OVERDUE, REPEATED, REPLICA_OF_TIMED_OUT_SOURCE, ROUTINE -> true;
+            case IMMEDIATE, SOURCE, TIMED_OUT_SOURCE, RETRY, DEAD -> false;
+        };
     }
 }

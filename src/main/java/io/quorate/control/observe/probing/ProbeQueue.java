@@ -83,7 +83,7 @@ public final class ProbeQueue {
     /**
      * Creates an empty queue.
      *
-     * @param urgentExecutor runs all calls except {@link Priority#ROUTINE} ones
+     * @param urgentExecutor runs all calls except {@link Priority#ROUTINE} and {@link Priority#OVERDUE} ones
      */
     public ProbeQueue(
             Supplier<ProbeSettings> settings,
@@ -185,7 +185,8 @@ public final class ProbeQueue {
     private void startDueCalls(Lane lane) {
         for (Ticket next = pollStartableCall(lane); next != null; next = pollStartableCall(lane)) {
             Runnable call = next.call;
-            (lane.priority == Priority.ROUTINE ? routineExecutor : urgentExecutor).execute(() -> run(lane, call));
+            boolean isRoutine = lane.priority == Priority.ROUTINE || lane.priority == Priority.OVERDUE;
+            (isRoutine ? routineExecutor : urgentExecutor).execute(() -> run(lane, call));
         }
     }
 
@@ -222,6 +223,7 @@ public final class ProbeQueue {
                 laggingTicks == TICKS_UNTIL_THROTTLED
                         ? Math.min(LAGGING_ROUTINE_CONCURRENCY, limits.concurrency())
                         : limits.concurrency();
+            case OVERDUE -> limits.concurrency();
             case REPEATED, RETRY -> RETRY_CONCURRENCY;
             case DEAD -> limits.deadConcurrency() > 0 ? limits.deadConcurrency() : RETRY_CONCURRENCY;
         };

@@ -303,6 +303,7 @@ public final class Prober {
     }
 
     private void onProbeOverdue() {
+        reprioritize();
         // A probe of a distant server takes many round trips, so the timeout applies to each reply and not to the whole
         // probe.
         Duration remaining = settings().probeTimeout().minus(calls.replyWaitTime());

@@ -152,7 +152,7 @@ class LargeFleetProberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"17, true, 1", "16, true, 4", "17, false, 4"})
+    @CsvSource({"17, true, 2", "16, true, 4", "17, false, 4"})
     void regularProbesGiveWayToALargeOutageOnABusyNode(int failedCount, boolean isShortOfCpu, int probes) {
         startProber(Duration.ZERO, 20).tell(new Prober.SetHasReplicas(true));
         runCalls();
@@ -161,7 +161,7 @@ class LargeFleetProberTest {
         runSteps(8, 2500);
 
         assertThat(server.probeCount).hasValue(1 + probes);
-        assertThat(server.pingCount).hasValueGreaterThanOrEqualTo(4);
+        assertThat(server.pingCount.get() + server.probeCount.get()).isGreaterThanOrEqualTo(6);
     }
 
     @ParameterizedTest
@@ -211,9 +211,24 @@ class LargeFleetProberTest {
         runCalls();
         beginOutage(17, /* isShortOfCpu= */ true);
 
-        runSteps(3, 5100);
+        runSteps(1, 5100);
         assertThat(server.probeCount).hasValue(1);
         runSteps(1, 5100);
         assertThat(server.probeCount).hasValue(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hungProbesDelayALiveReplicaByLessThanThreePollIntervals(boolean isShortOfCpu) {
+        startProber(Duration.ZERO, 20);
+        runCalls();
+        beginOutage(17, isShortOfCpu);
+        IntStream.range(0, 3000).forEach(i -> queue.submit(Priority.ROUTINE, () -> {}));
+        // These calls never end.
+        pendingCalls.clear();
+
+        runSteps(14, 1000);
+
+        assertThat(server.probeCount).hasValueGreaterThan(1);
     }
 }
