@@ -118,8 +118,8 @@ final class LossJudgement {
             return Optional.of(new Refusal(
                     List.of(risk.get().description()),
                     verdicts,
-                    Optional.of("bring " + failure.failed() + (isSuspended ? "" : " or the missing replicas")
-                            + " back, or accept the possible loss by naming the successor: "
+                    Optional.of("bring " + describeReturn(failure)
+                            + ", or accept the possible loss by naming the successor: "
                             + recoverCommand(failure, successor))));
         }
         if (selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
@@ -152,8 +152,7 @@ final class LossJudgement {
         return Optional.of(new Refusal(
                 List.of(loss + "; they may be acknowledged commits"),
                 List.of(),
-                Optional.of("bring " + failure.failed()
-                        + " or the missing replicas back, or accept the loss by naming the successor: "
+                Optional.of("bring " + describeReturn(failure) + ", or accept the loss by naming the successor: "
                         + recoverCommand(failure, successor))));
     }
 
@@ -166,6 +165,10 @@ final class LossJudgement {
                         .reduce(missing, GtidSet::subtract))
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> RequiredGtids.describeMissing(successor.key(), missing));
+    }
+
+    private static String describeReturn(PrimaryFailure failure) {
+        return ReturnAdvice.of(failure.topology(), failure.failedMember()).describe();
     }
 
     private static String withForbiddingSetting(String loss, RecoveryPolicy policy) {
