@@ -4,6 +4,7 @@ import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
@@ -116,9 +117,22 @@ final class LeftBehindRules {
                 member,
                 name + (isReachable ? "" : " is unreachable and") + " has not rejoined the cluster",
                 isReachable
-                        ? rejoin(server)
+                        ? newServerId(facts, member).orElseGet(() -> rejoin(server))
                         : Actions.showServer("Start the server and rejoin it, or forget it if it is retired."
                                 + describeReturn(facts, server)));
+    }
+
+    /** Present if a rejoin would be refused, as after MariaDB has cut its binary log in a crash recovery. */
+    private static Optional<FindingAction> newServerId(ClusterFacts facts, Member member) {
+        return facts.topology()
+                .primary()
+                .flatMap(Member::instance)
+                .flatMap(primary -> primary.gtid().executed())
+                .flatMap(held -> member.instance().flatMap(server -> ReplicationGaps.ofOwnServerId(server, held)))
+                .map(
+                        gap -> Actions.showServer(
+                                "The server has lost transactions of its own, and would not fetch them again."
+                                        + " Give it an unused server_id, with SET GLOBAL and in its option file. Then rejoin it."));
     }
 
     /** How the server becomes a member of its cluster again. */
