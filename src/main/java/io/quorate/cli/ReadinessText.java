@@ -148,6 +148,10 @@ final class ReadinessText {
                                     : "replaced after " + waitMillis / 1000.0 + " s at the earliest; ")
                             + stall.path("reason").asText()));
         }
+        if (response.hasNonNull("catchUpSeconds")) {
+            long seconds = response.path("catchUpSeconds").asLong();
+            lines.add("catch-up of the successor: " + (seconds == 0 ? "under 1" : "about " + seconds) + " s");
+        }
         addSurvival(lines, response.path("survival"));
         if (!response.path("primary").isNull()) {
             lines.add("");

@@ -81,7 +81,10 @@ export function readinessTab(state, cluster, actions) {
     return [
         doubt
             ? callout("failing", `${doubt} The checks below do not take this into account.`)
-            : loaded(readiness, ({ summary, survival }) => [summaryView(summary), survivalView(survival ?? [])]),
+            : loaded(readiness, ({ summary, survival, catchUpSeconds }) => [
+                  summaryView({ ...summary, catchUpSeconds }),
+                  survivalView(survival ?? []),
+              ]),
         loaded(actions.load(path`clusters/${cluster.name}/why`), (why) => [
             remarksView(why),
             why.votes?.map(tallyView),
@@ -113,13 +116,14 @@ function stallWait(milliseconds) {
 }
 
 /** @param {Json} summary */
-function summaryView({ state, sentence, remedy, risk, stall, warnings, lastDrill }) {
+function summaryView({ state, sentence, remedy, risk, stall, warnings, lastDrill, catchUpSeconds }) {
     return [
         facts([
             ["Readiness", readinessStatus(state)],
             ["Summary", inOwnTime(sentence)],
             ["Remedy", remedy && h("code", null, remedy)],
             ["Data at risk", risk],
+            ["Catch-up", catchUpSeconds === 0 ? "Under 1 s" : catchUpSeconds && `About ${catchUpSeconds} s`],
             ["Hung primary", stall && `Replaced ${stallWait(stall.waitMilliseconds)}: ${stall.reason}`],
             ["Last drill", lastDrill && inOwnTime(`${lastDrill.startedAt}, job ${lastDrill.job}, ${lastDrill.sentence}`)],
         ]),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
+import io.quorate.control.act.recovery.plan.readiness.CatchUpEstimate;
 import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
@@ -16,6 +17,7 @@ import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.nodes.ServiceHealth;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +36,11 @@ public record ReadinessDocument(
 
         @ApiDoc(
                 "The outcome of each combined failure; empty while the primary is unreachable, and for co-primaries and replication groups.")
-        List<SurvivalDocument> survival) {
+        List<SurvivalDocument> survival,
+
+        @ApiDoc(
+                "An estimate of how long the successor would apply its backlog; null if there is no successor, or its lag is unknown.")
+        Optional<Long> catchUpSeconds) {
 
     @ApiDoc("A summary of a cluster's failover readiness.")
     public record ReadinessSummary(
@@ -256,7 +262,11 @@ public record ReadinessDocument(
                         .map(source -> RecoveryForecastDocument.of(source, stepRenderer.apply(source)))
                         .toList(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                readiness
+                        .primaryForecast()
+                        .flatMap(forecast -> CatchUpEstimate.of(forecast, readiness.topology()))
+                        .map(Duration::toSeconds));
     }
 
     public ReadinessDocument withSurvival(List<Survival> outcomes) {
@@ -265,19 +275,23 @@ public record ReadinessDocument(
                 primary,
                 intermediates,
                 nodes,
-                outcomes.stream().map(SurvivalDocument::of).toList());
+                outcomes.stream().map(SurvivalDocument::of).toList(),
+                catchUpSeconds);
     }
 
     public ReadinessDocument withLastDrill(Optional<DrillReportDocument> drill) {
-        return new ReadinessDocument(summary.withLastDrill(drill), primary, intermediates, nodes, survival);
+        return new ReadinessDocument(
+                summary.withLastDrill(drill), primary, intermediates, nodes, survival, catchUpSeconds);
     }
 
     /** @param findings the findings of the cluster */
     public ReadinessDocument withRemedyOf(List<Finding> findings) {
-        return new ReadinessDocument(summary.withRemedyOf(findings), primary, intermediates, nodes, survival);
+        return new ReadinessDocument(
+                summary.withRemedyOf(findings), primary, intermediates, nodes, survival, catchUpSeconds);
     }
 
     public ReadinessDocument withNodes(ServiceHealth health) {
-        return new ReadinessDocument(summary, primary, intermediates, Optional.of(ReadinessNodes.of(health)), survival);
+        return new ReadinessDocument(
+                summary, primary, intermediates, Optional.of(ReadinessNodes.of(health)), survival, catchUpSeconds);
     }
 }

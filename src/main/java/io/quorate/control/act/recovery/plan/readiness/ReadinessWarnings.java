@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 final class ReadinessWarnings {
 
     /** More lag than this on the successor causes a warning, because it prolongs the write outage of a failover. */
-    private static final Duration MAX_SUCCESSOR_LAG = Duration.ofSeconds(10);
+    private static final Duration MAX_CATCH_UP = Duration.ofSeconds(3);
 
     private final Topology topology;
     private final List<Warning> collectedWarnings = new ArrayList<>();
@@ -220,13 +220,14 @@ final class ReadinessWarnings {
         checkBinaryLogs(readinessForecast.server());
         checkDataCenter(readinessForecast.server(), successor);
         checkSemiSyncPlugin(readinessForecast.server(), successor);
-        topology.member(successor)
-                .map(Member::lag)
-                .filter(lag -> lag.isKnownToExceed(MAX_SUCCESSOR_LAG))
-                .ifPresent(lag -> add(
-                        Kind.SLOW_PROMOTION,
-                        successor + " lags by " + lag
-                                + ": writes would be unavailable until it has applied its relay logs"));
+        CatchUpEstimate.of(readinessForecast, topology)
+                .filter(time -> time.compareTo(MAX_CATCH_UP) > 0)
+                .ifPresent(
+                        time -> add(
+                                Kind.SLOW_PROMOTION,
+                                successor + " would need about " + time.toSeconds()
+                                        + " s to apply its relay logs, and writes"
+                                        + " would be unavailable meanwhile; quorate prepare --parallel-apply can shorten that"));
         successorForecast.losses().forEach(loss -> add(Kind.KNOWN_LOSS, loss));
         for (Map.Entry<InstanceKey, String> lostReplica :
                 successorForecast.lostReplicas().entrySet()) {
