@@ -56,8 +56,20 @@ final class ProductionHosts implements AutoCloseable {
     private final Map<String, SandboxServer> servers = new LinkedHashMap<>();
     private final Map<String, Process> services = new LinkedHashMap<>();
 
+    private final Map<String, SmallDisk> disks = new LinkedHashMap<>();
+    private int diskMegabytes;
+
     ProductionHosts(Path folder) {
         this.folder = folder;
+    }
+
+    /** Gives each server a {@link #disk} of its own. Call before {@link #start}. */
+    void useDisks(int megabytes) {
+        diskMegabytes = megabytes;
+    }
+
+    SmallDisk disk(String server) {
+        return Objects.requireNonNull(disks.get(server), server);
     }
 
     /** Starts stock servers and Alertmanager, and installs the package on the nodes and the workstation. */
@@ -90,7 +102,13 @@ final class ProductionHosts implements AutoCloseable {
             prefix.add(sharedHostsFile.toString());
             ServerSpec spec = ServerSpec.stock(distribution).with("port=3306", "bind-address=0.0.0.0");
             SandboxHost host = new SandboxHost(host(name).address(), prefix);
+            if (diskMegabytes > 0) {
+                disks.put(name, closeLater(SmallDisk.mountFreezable(diskMegabytes)));
+            }
             servers.put(name, closeLater(TestServers.sandbox(distribution).start(spec, host)));
+            if (diskMegabytes > 0) {
+                disk(name).moveDataOf(server(name));
+            }
         }
         for (String name :
                 Stream.concat(NODES.stream(), Stream.of("workstation")).toList()) {

@@ -97,6 +97,12 @@ final class ProductionRound {
                 }
                 bootInAnyOrder(everyHost());
             }
+            case PRIMARYS_DISK_FILLS -> {
+                return fillDiskOf(primary, load);
+            }
+            case REPLICAS_DISK_FILLS -> {
+                return fillDiskOf(replica, load);
+            }
             case PRIMARY_AND_REPLICA_CRASH -> {
                 hosts.crash(replica);
                 hosts.crash(primary);
@@ -118,6 +124,18 @@ final class ProductionRound {
             }
         }
         return awaitWrites(load);
+    }
+
+    /** Frees the space once writes have resumed. */
+    private Duration fillDiskOf(String server, ProxiedLoad load) throws InterruptedException {
+        hosts.disk(server).fill();
+        try {
+            // The last block of a log still takes a few commits.
+            Thread.sleep(1_000);
+            return awaitWrites(load).plusSeconds(1);
+        } finally {
+            hosts.disk(server).deleteFillerFile();
+        }
     }
 
     private void loseSiteOf(String server) {

@@ -20,6 +20,8 @@ public final class ProductionSoak {
         PRIMARYS_SITE_IS_LOST,
         POWER_CUT,
         SHUTDOWN,
+        PRIMARYS_DISK_FILLS,
+        REPLICAS_DISK_FILLS,
         PRIMARY_AND_REPLICA_CRASH,
         PRIMARY_CRASHES_DURING_A_BACKUP,
         /** On MySQL only, because MariaDB needs a copy hook. */
@@ -51,6 +53,7 @@ public final class ProductionSoak {
             ServerDistribution distribution, Path folder, List<Event> events, long seed, Consumer<String> report)
             throws Exception {
         try (ProductionHosts hosts = new ProductionHosts(folder)) {
+            hosts.useDisks(1200);
             ProductionPage page = new ProductionPage(hosts);
             page.follow(distribution);
             // The only departure from the page: the failures of a year happen within an hour.
