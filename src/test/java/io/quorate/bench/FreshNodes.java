@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
@@ -33,7 +34,12 @@ final class FreshNodes implements AutoCloseable {
 
     /** If {@code nodeCount} is 1, the node runs without Raft. */
     FreshNodes(Path installation, int nodeCount, InstanceKey seed, boolean isLossless) {
-        this.isLossless = isLossless;
+        this(installation, nodeCount, seed, isLossless ? Map.of("Durability", "lossless") : Map.of());
+    }
+
+    /** @param settings in place of the defaults */
+    FreshNodes(Path installation, int nodeCount, InstanceKey seed, Map<String, Object> settings) {
+        this.isLossless = "lossless".equals(settings.get("Durability"));
         NodeOptions options = NodeOptions.fromInstallation(installation)
                 .with("RaftEnabled", Boolean.toString(nodeCount > 1))
                 .with("MySQLTopologyUser", "\"quorate\"")
@@ -41,8 +47,11 @@ final class FreshNodes implements AutoCloseable {
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with("DiscoverySeeds", "[\"" + seed + "\"]");
-        nodeProcesses = QuorateCluster.of(
-                new LoopbackNetwork(nodeCount), isLossless ? options.with("Durability", "\"lossless\"") : options);
+        for (Map.Entry<String, Object> setting : settings.entrySet()) {
+            options = options.with(
+                    setting.getKey(), JSON.valueToTree(setting.getValue()).toString());
+        }
+        nodeProcesses = QuorateCluster.of(new LoopbackNetwork(nodeCount), options);
         nodeProcesses.nodes().forEach(ClusterNode::start);
     }
 

@@ -16,7 +16,7 @@ public final class RecommendedConfiguration {
     private static final String SIMULATED_PARTS =
             "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|Raft.*|BackendDB|SQLite3.*|ErrantTransactionsDirectory|MySQLTopology.*";
 
-    private static final Map<String, Object> VALUES = read();
+    private static final Map<String, Object> VALUES = read(Path.of(System.getProperty("quorate.home", ".")));
 
     private RecommendedConfiguration() {}
 
@@ -34,8 +34,9 @@ public final class RecommendedConfiguration {
         sim.configure(key, (T) value);
     }
 
-    private static Map<String, Object> read() {
-        Path file = Path.of(System.getProperty("quorate.home", "."), "conf", "quorate-recommended.conf.json");
+    /** As {@link #values}, from the sample of another build. */
+    public static Map<String, Object> read(Path home) {
+        Path file = home.resolve("conf/quorate-recommended.conf.json");
         try {
             Map<String, Object> values = JsonMapper.builder()
                     .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
