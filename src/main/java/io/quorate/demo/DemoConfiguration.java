@@ -54,6 +54,8 @@ final class DemoConfiguration {
             values.put("DurabilityReopenPrimary", true);
             values.put("DurabilityPreferRemote", true);
             values.put("DurabilityFailoversPerHour", 3);
+            values.put("DisconnectBlockingClients", true);
+            values.put("RelaxSyncingDuringCatchUp", true);
             values.put("RepairReplication", true);
             values.put("AutomaticRejoin", "attach");
             // MariaDB does not reveal the password that the old primary needs to become a replica.

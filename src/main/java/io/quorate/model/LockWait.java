@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Writers of a primary that wait for another session's lock.
+ * Writers of a primary, or a replica's applier, that wait for another session's lock.
  *
  * @param isRowLock false for a lock on a table or on the whole server
  * @param seconds the longest wait

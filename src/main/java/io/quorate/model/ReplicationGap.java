@@ -22,6 +22,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
 
     private static final String TAG_VALUE_PREFIX = "gap";
     private static final String DIVERGED_VALUE = "diverged";
+    private static final String UNSYNCED_VALUE = "unsynced";
     private static final int MAX_TAG_VALUE_LENGTH = 200;
 
     /** Why the transactions do not arrive. */
@@ -41,7 +42,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
          */
         DIVERGED,
         /** The primary takes writes without a binary log. */
-        UNLOGGED
+        UNLOGGED,
+        /** The replica has restarted during {@link RelaxedSyncing}. */
+        UNSYNCED
     }
 
     /** Whether the replica's data is inconsistent, or will be if replication continues. */
@@ -63,6 +66,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
             case UNLOGGED ->
                 "it lacks the writes that its source takes without a binary log; restart the source, rebuild the replica, then remove its tag "
                         + TAG;
+            case UNSYNCED ->
+                "it has restarted while it did not sync its commits, so a power loss may have damaged its data; rebuild"
+                        + " it, or remove its tag " + TAG + " if its host has kept running";
             case DIVERGED ->
                 "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
                         + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag "
@@ -99,6 +105,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         if (kind == Kind.DIVERGED) {
             return DIVERGED_VALUE;
         }
+        if (kind == Kind.UNSYNCED) {
+            return UNSYNCED_VALUE;
+        }
         String value = TAG_VALUE_PREFIX + " " + missing.toLine();
         return missing.isEmpty() || value.length() > MAX_TAG_VALUE_LENGTH ? TAG_VALUE_PREFIX : value;
     }
@@ -115,6 +124,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
     public static Optional<ReplicationGap> fromTagValue(String value) {
         if (DIVERGED_VALUE.equals(value)) {
             return Optional.of(diverged());
+        }
+        if (UNSYNCED_VALUE.equals(value)) {
+            return Optional.of(unsynced());
         }
         if (!(value.equals(TAG_VALUE_PREFIX) || value.startsWith(TAG_VALUE_PREFIX + " "))) {
             return Optional.empty();
@@ -134,6 +146,10 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
      */
     public static ReplicationGap diverged() {
         return new ReplicationGap(Kind.DIVERGED, MariaDbGtidSet.empty());
+    }
+
+    public static ReplicationGap unsynced() {
+        return new ReplicationGap(Kind.UNSYNCED, MariaDbGtidSet.empty());
     }
 
     /** A gap whose transactions are unknown, so only an operator can clear it. */

@@ -108,7 +108,10 @@ public final class ReplicationGaps {
 
     private static Optional<ReplicationGap> taggedGap(Member replica) {
         return ReplicationGap.fromTag(replica.annotations())
-                .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty());
+                .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty())
+                .or(() -> RelaxedSyncing.of(replica)
+                        .filter(relaxed -> relaxed.isInterruptedByRestart(replica.observation()))
+                        .map(relaxed -> ReplicationGap.unsynced()));
     }
 
     private static Optional<ReplicationGap> moreSevere(

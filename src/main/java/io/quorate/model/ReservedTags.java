@@ -55,6 +55,7 @@ public final class ReservedTags {
             // Without this record, a failover would not check that the successor has every acknowledged commit.
             new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),
             new Row(LostCommits.TAG, OnRestore.ADD, OnRequest.REMOVE),
+            new Row(RelaxedSyncing.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(LostTransactions.INTACT_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(LosslessEnd.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),

@@ -9,19 +9,25 @@ import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.demo.sandbox.StallableLink;
+import io.quorate.model.Blockage;
 import io.quorate.model.RecoveryRecord;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Servers that answer probes but are blocked by a lock, the connection limit or a stalled replication link. */
 class BlockedServersIT {
@@ -161,6 +167,45 @@ class BlockedServersIT {
             link.resume();
             awaitDiagnosisCleared(fixture, DiagnosisCode.FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY);
             fixture.assertNothingWasDone();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
+    @Tag("long")
+    void aFailoverNamesAndEndsTheReaderOnTheOnlyReplicaWithTheLastCommits(ServerDistribution distribution)
+            throws Exception {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                distribution, builder -> builder.replicas(2), Map.of("DisconnectBlockingClients", true))) {
+            SandboxServer locked = fixture.server("replica1");
+            fixture.awaitMoreRows(1);
+            fixture.load().stop();
+            fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+            FailoverFixture.stopIoThread(fixture.server("replica2"));
+            try (Connection reader = locked.connect();
+                    Statement sql = reader.createStatement();
+                    ResultSet session = sql.executeQuery("SELECT CONNECTION_ID()")) {
+                session.next();
+                long sessionId = session.getLong(1);
+                sql.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
+                fixture.primary().execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+                FailoverFixture.awaitThat("the applier waits")
+                        .until(() -> fixture.member(locked)
+                                .instance()
+                                .orElseThrow()
+                                .impairments()
+                                .blockage()
+                                .equals(Optional.of(Blockage.APPLIER_WAITING)));
+
+                fixture.primary().kill();
+                RecoveryRecord recovery = fixture.awaitRecovery();
+
+                assertThat(fixture.server(recovery.successor().orElseThrow())
+                                .queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = -1"))
+                        .isPresent();
+                assertThat(fixture.steps(recovery)).anyMatch(step -> step.contains("session " + sessionId + " "));
+                assertThat(reader.isValid(5)).isFalse();
+            }
         }
     }
 }

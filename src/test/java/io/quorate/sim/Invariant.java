@@ -63,7 +63,7 @@ public enum Invariant {
 
     /**
      * The final primary has every commit that semi-sync acknowledged. There are two exceptions: a recovery reported the loss,
-     * or all replicas that had received the commit were impaired.
+     * or all replicas that had received the commit were impaired. No server becomes writable while its syncing is relaxed.
      */
     DURABILITY,
 

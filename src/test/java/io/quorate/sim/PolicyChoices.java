@@ -59,7 +59,9 @@ final class PolicyChoices {
             new Choice("refusePossibleLoss", 3, "true", "false"),
             new Choice("reopenPrimary", 3, "true", "false"),
             new Choice("preferRemote", 3, "true", "false"),
-            new Choice("failoversPerHour", 3, "0", "2"));
+            new Choice("failoversPerHour", 3, "0", "2"),
+            new Choice("disconnectBlockers", 3, "true", "false"),
+            new Choice("relaxSyncing", 3, "true", "false"));
 
     static final List<Choice> ALL =
             Stream.concat(DRAWN.stream(), DERIVED.stream()).toList();

@@ -113,6 +113,9 @@ final class StatementChecks implements SimRaft.Listener {
                 .ifPresent(failover -> checkIntent(statement, nodeAndServer, failover));
         if (statement.kind() == Kind.MAKE_WRITABLE && !statement.server().isWritable()) {
             checkSingleWriter(statement, recovery);
+            if (statement.server().isSyncingRelaxed()) {
+                fail(Invariant.DURABILITY, statement, "while the server does not sync its commits");
+            }
         }
     }
 

@@ -3,15 +3,19 @@ package io.quorate.sim;
 import static io.quorate.sim.RoleChangeScript.SEVERAL_PROBES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.recovery.plan.failover.ReturnAdvice;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.Topology;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,5 +260,85 @@ class UnattendedRecoveryTest {
         WITH_A_COMMIT,
         /** A commit in between. */
         TWICE
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true", "MARIADB, true", "MYSQL, false"})
+    void aReaderThatHoldsUpTheFailoverIsEndedOrNamed(Flavor flavor, boolean mayEnd) {
+        run(
+                flavor,
+                List.of("", "", ""),
+                sim -> sim.configure(RecoveryKeys.DISCONNECT_BLOCKING_CLIENTS, mayEnd),
+                script -> {
+                    Simulation sim = script.sim();
+                    sim.server("db2").setReaderLock(true);
+                    sim.faults().stopReplica("db3", ReplicationThreads.IO);
+                    Write write = script.commit("db1");
+
+                    sim.faults().kill("db1");
+
+                    assertThat(sim.waitUntil(() -> writer(sim).isPresent(), SEVERAL_PROBES))
+                            .isEqualTo(mayEnd);
+                    assertThat(sim.timeline(sim.recoveries().get(0))).contains("session 77");
+                    if (!mayEnd) {
+                        assertThat(findings(sim, "db1").filter(finding -> finding.is(FindingCode.FAILOVER_RUNNING)))
+                                .singleElement()
+                                .satisfies(
+                                        finding -> assertThat(finding.action().description())
+                                                .contains("db2"));
+                        assertThat(sim.readiness("db1").successor()).isPresent();
+                        sim.server("db2").setReaderLock(false);
+                        sim.await("a primary", () -> writer(sim).isPresent());
+                    }
+                    assertThat(writer(sim).orElseThrow().hasRowOf(write)).isTrue();
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRefusalAsksOnlyForAReplicaWhoseReturnWouldHelp(Flavor flavor) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            Supplier<List<InstanceKey>> awaited = () -> {
+                Topology topology = sim.cluster("db1").topology();
+                return ReturnAdvice.of(topology, topology.member(sim.key("db1")).orElseThrow())
+                        .replicas();
+            };
+            sim.faults().beginOutage("db2", Faults.Outage.HANG);
+            sim.sleep(Duration.ofSeconds(8));
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES.multipliedBy(3));
+            assertThat(awaited.get()).containsExactly(sim.key("db2"));
+
+            sim.faults().endOutage("db2");
+            sim.faults().kill("db2");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(awaited.get()).isEmpty();
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(awaited.get()).isEmpty();
+            assertThat(writer(sim)).isEmpty();
+
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    @Test
+    void aFormerPrimaryThatHasCutItsBinaryLogIsNotAdvisedToRepeatARefusedRejoin() {
+        run(Flavor.MARIADB, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            script.commit("db1");
+            sim.faults().kill("db1");
+            script.awaitCluster("db2", "db3");
+
+            sim.faults().restart("db1", /* isWritable= */ false, 1);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(findings(sim, "db2").filter(finding -> finding.is(FindingCode.SERVER_LEFT_BEHIND)))
+                    .singleElement()
+                    .satisfies(finding -> assertThat(finding.action().command()).isEmpty());
+        });
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.model.IncompleteData;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
@@ -24,8 +25,12 @@ import java.util.Optional;
  */
 final class WholeCheck {
 
-    private static final List<String> UNFINISHED_WORK_TAGS =
-            List.of(StatementChecks.RECONNECT_TAG, OriginalNetTimeout.TAG, IsolationFence.TAG, PendingUndo.TAG);
+    private static final List<String> UNFINISHED_WORK_TAGS = List.of(
+            StatementChecks.RECONNECT_TAG,
+            OriginalNetTimeout.TAG,
+            IsolationFence.TAG,
+            PendingUndo.TAG,
+            RelaxedSyncing.TAG);
 
     private final Simulation sim;
     private final Faults faults;

@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
+import io.quorate.model.LockWait;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,6 +49,11 @@ public interface Clients {
      * @param hasBacklog whether the replica has unapplied relay logs; InnoDB's transactions are examined only then
      */
     Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException;
+
+    /** The sessions for whose lock this replica's applier waits; empty if it waits for no lock. */
+    default Optional<LockWait> findApplierLockWait() throws ServerException {
+        return Optional.empty();
+    }
 
     /** What the server is doing for the session; empty if the implementation cannot tell. */
     default Optional<SessionActivity> activityOf(long sessionId) throws ServerException {

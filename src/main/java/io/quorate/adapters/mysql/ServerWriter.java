@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql;
 
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
@@ -124,6 +125,9 @@ public interface ServerWriter extends ServerGateway {
 
     /** Runs {@code KILL QUERY}, which keeps the connection open. An idle connection is not an error. */
     void killQuery(long connectionId) throws ServerException;
+
+    /** If commits then wait for the disk, also makes all earlier ones durable. */
+    void setSyncing(CommitSyncing syncing) throws ServerException;
 
     @Override
     BinaryLogs.Writer binaryLogs();

@@ -222,6 +222,16 @@ public final class RecoveryKeys {
             .perCluster("moveScheduledEvents")
             .doc("In a takeover or failover, move the enabled scheduled events from the old primary to the"
                     + " new primary. When the old primary rejoins as a replica, disable the events on that server.");
+    public static final Key<Boolean> DISCONNECT_BLOCKING_CLIENTS = AREA.flag("DisconnectBlockingClients", false)
+            .from(Origin.QUORATE)
+            .perCluster("disconnectBlockers")
+            .doc("If a failover has waited 10 s for a client's lock on a replica, and no other replica can be promoted"
+                    + " instead, disconnect that replica's clients. This also ends a backup that holds the lock.");
+    public static final Key<Boolean> RELAX_SYNCING_DURING_CATCH_UP = AREA.flag("RelaxSyncingDuringCatchUp", false)
+            .from(Origin.QUORATE)
+            .perCluster("relaxSyncing")
+            .doc("Let a successor apply a long backlog without syncing each commit, while another replica holds the"
+                    + " same transactions. Its data is synced before it becomes writable.");
     public static final Key<Boolean> FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES = AREA.flag(
                     "FailRecoveryOnFailedPostFailoverProcesses", false)
             .from(Origin.PROXYSQL)

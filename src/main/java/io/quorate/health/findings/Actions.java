@@ -1,6 +1,7 @@
 package io.quorate.health.findings;
 
 import io.quorate.base.text.ShellWord;
+import io.quorate.control.act.recovery.plan.failover.ReturnAdvice;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -53,6 +54,14 @@ final class Actions {
         return command(Kind.NONE, "Wait for the recovery to end.", "recovery-steps", recovery.id());
     }
 
+    static FindingAction findBlocker(RecoveryRecord recovery, InstanceKey replica) {
+        return command(
+                Kind.SHOW_SERVER,
+                "End the session that blocks " + replica + ". The recovery's steps name it.",
+                "recovery-steps",
+                recovery.id());
+    }
+
     static FindingAction acknowledge(RecoveryRecord recovery) {
         return command(
                 Kind.ACKNOWLEDGE,
@@ -82,13 +91,12 @@ final class Actions {
                 new Option("--erase"));
     }
 
-    static FindingAction recoverAcceptingLoss(InstanceKey primary, InstanceKey successor) {
+    static FindingAction recoverAcceptingLoss(ReturnAdvice advice, InstanceKey successor) {
         return command(
                 Kind.SHOW_READINESS,
-                "Bring " + primary
-                        + " or the missing replicas back. Or name the successor, which can lose acknowledged commits.",
+                "Bring " + advice.describe() + ". Or name the successor, which can lose acknowledged commits.",
                 "recover",
-                primary,
+                advice.primary(),
                 new Option("--to"),
                 successor);
     }

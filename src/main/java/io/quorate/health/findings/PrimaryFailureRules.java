@@ -3,12 +3,15 @@ package io.quorate.health.findings;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
+import io.quorate.control.act.recovery.plan.failover.ReturnAdvice;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.model.Blockage;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -39,6 +42,8 @@ final class PrimaryFailureRules {
     /** A takeover that runs for longer is a warning, because the primary is probably read-only in the meantime. */
     private static final Duration USUAL_DURATION = Duration.ofMinutes(2);
 
+    private static final Duration USUAL_FAILOVER_DURATION = Duration.ofSeconds(10);
+
     private PrimaryFailureRules() {}
 
     static DraftFinding whileRunning(ClusterFacts facts, RecoveryRecord recovery) {
@@ -64,12 +69,30 @@ final class PrimaryFailureRules {
                     .withSubject(facts.cluster().name())
                     .withSince(start);
         }
+        Optional<InstanceKey> blocked = blockedReplica(facts, recovery);
         return facts.finding(
                         FindingCode.FAILOVER_RUNNING,
                         failedServer.get(),
-                        "A failover is replacing the primary " + failed,
-                        Actions.followRecovery(recovery))
+                        "A failover is replacing the primary " + failed
+                                + blocked.map(replica -> ", and may be waiting for " + replica + ", which is blocked")
+                                        .orElse(""),
+                        blocked.map(replica -> Actions.findBlocker(recovery, replica))
+                                .orElseGet(() -> Actions.followRecovery(recovery)))
                 .withSince(facts.unreachableSince(failedServer.get()).or(() -> start));
+    }
+
+    /** Empty in a failover's first seconds, because it goes on without a blocked replica if it can. */
+    private static Optional<InstanceKey> blockedReplica(ClusterFacts facts, RecoveryRecord failover) {
+        return facts.topology().serversBelow(failover.failure().key()).stream()
+                .filter(replica -> facts.now().isAfter(failover.startedAt().plus(USUAL_FAILOVER_DURATION)))
+                .filter(Member::isLastCheckValid)
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.impairments()
+                        .blockage()
+                        .filter(cause -> cause != Blockage.TABLE_LOCK)
+                        .isPresent())
+                .map(Instance::key)
+                .findFirst();
     }
 
     static DraftFinding ofUnreachable(ClusterFacts facts, Member primary) {
@@ -245,7 +268,8 @@ final class PrimaryFailureRules {
             return forecast.successorForecast().candidates().stream()
                     .filter(candidate -> !candidate.isIneligible() && !wouldFailAgain(facts, server, candidate.key()))
                     .findFirst()
-                    .map(candidate -> Actions.recoverAcceptingLoss(server.key(), candidate.key()))
+                    .map(candidate ->
+                            Actions.recoverAcceptingLoss(ReturnAdvice.of(facts.topology(), server), candidate.key()))
                     .orElseGet(() -> Actions.explain(facts.cluster()));
         }
         if (canRecoverManually && !hasFailed(forecast, Gate.SUCCESSOR)) {

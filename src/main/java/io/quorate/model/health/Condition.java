@@ -10,6 +10,7 @@ import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
@@ -67,6 +68,7 @@ public enum Condition {
             LostCommits.TAG,
             LostTransactions.INTACT_TAG,
             LosslessEnd.TAG,
+            RelaxedSyncing.TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,

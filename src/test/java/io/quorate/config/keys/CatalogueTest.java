@@ -189,6 +189,8 @@ class CatalogueTest {
                         "DurabilityReopenPrimary=false",
                         "DurabilityPreferRemote=false",
                         "DurabilityFailoversPerHour=0",
+                        "DisconnectBlockingClients=false",
+                        "RelaxSyncingDuringCatchUp=false",
                         "RepairReplication=false",
                         "RepairGraceSeconds=30",
                         "DrillSchedule=off",

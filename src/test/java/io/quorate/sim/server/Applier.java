@@ -41,6 +41,10 @@ final class Applier {
         return isRunning;
     }
 
+    boolean isWaitingForLock() {
+        return isRunning && !isApplying && server.hasReaderLock && !channel.relayLog.isEmpty();
+    }
+
     boolean isWaitingForSemiSync() {
         return isCommitting;
     }
@@ -94,11 +98,11 @@ final class Applier {
                 && !channel.executedCoordinates.isEmpty()
                 && channel.executedCoordinates.compareTo(stopCoordinates) >= 0) {
             halt();
-        } else if (nextEntry != null) {
+        } else if (nextEntry != null && !server.hasReaderLock) {
             isApplying = true;
             int expectedGeneration = generation;
             long delayNanos = nextEntry.transaction().loggedAt() + delay.toNanos() - server.now();
-            server.schedule(Math.max(0, delayNanos) + applyTime.toNanos(), () -> {
+            server.schedule(Math.max(0, delayNanos) + applyTime.toNanos() / (server.isSyncingRelaxed ? 4 : 1), () -> {
                 if (generation == expectedGeneration) {
                     apply(nextEntry.transaction());
                 }

@@ -103,7 +103,9 @@ final class ServerView {
                 server.canSupplyAccount(),
                 new ServerImpairments(
                         false,
-                        server.channel.applier.isWaitingForSemiSync() ? sqlState(server.channel) : "",
+                        server.channel.applier.isWaitingForSemiSync() || server.channel.applier.isWaitingForLock()
+                                ? sqlState(server.channel)
+                                : "",
                         Optional.empty(),
                         List.of(),
                         Map.of(),
@@ -216,6 +218,9 @@ final class ServerView {
         if (channel.applier.isWaitingForSemiSync()) {
             return "Waiting for semi-sync ACK from replica";
         }
+        if (channel.applier.isWaitingForLock()) {
+            return "Waiting for table metadata lock";
+        }
         return channel.relayLog.isEmpty()
                 ? "Replica has read all relay log; waiting for more updates"
                 : "Applying batch of row changes (write)";
@@ -242,7 +247,8 @@ final class ServerView {
     }
 
     private ServerSettings settings() {
-        int flags = (server.isDurable ? 1 : 0)
+        boolean isDurable = server.isDurable && !server.isSyncingRelaxed;
+        int flags = (isDurable ? 1 : 0)
                 | (server.hasRelayLogRecovery ? 2 : 0)
                 | (server.isGtidStrict ? 4 : 0)
                 | (server.commits.isOffline ? 8 : 0);
@@ -251,9 +257,9 @@ final class ServerView {
             settings = new ServerSettings(
                     Map.of(
                             "sync_binlog",
-                            server.isDurable ? "1" : "0",
+                            isDurable ? "1" : "0",
                             "innodb_flush_log_at_trx_commit",
-                            server.isDurable ? "1" : "0",
+                            isDurable ? "1" : "0",
                             "relay_log_recovery",
                             formatBoolean(server.hasRelayLogRecovery),
                             "sync_relay_log",

@@ -14,6 +14,7 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -352,6 +353,14 @@ public final class SimGateway implements ServerWriter {
     @Override
     public void disableEvents(List<ScheduledEvents.Name> events) {
         throw connection.unmodelledCall("disableEvents");
+    }
+
+    @Override
+    public void setSyncing(CommitSyncing syncing) throws ServerException {
+        connection.change(
+                Statement.Kind.SET_SYNCING,
+                "SET GLOBAL sync_binlog = " + syncing.syncBinlog(),
+                server -> server.isSyncingRelaxed = !syncing.waitsForDisk());
     }
 
     @Override

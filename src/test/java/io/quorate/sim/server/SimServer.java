@@ -88,6 +88,8 @@ public final class SimServer {
     boolean isGtidStrict = true;
     private boolean isAccountConfigured = true;
     boolean isDurable = true;
+    boolean isSyncingRelaxed;
+    boolean hasReaderLock;
     boolean hasRelayLogRecovery;
     boolean hasBackupLock;
     boolean reportsHost = true;
@@ -341,6 +343,21 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> hasBackupLock = isHeld);
     }
 
+    /** A client's lock on the table. It holds up the applier, and ends with the client. */
+    public void setReaderLock(boolean isHeld) {
+        network.eventQueue.applyChange(() -> changeReaderLock(isHeld));
+    }
+
+    void changeReaderLock(boolean isHeld) {
+        hasReaderLock = isHeld;
+        channel.applier.wake();
+    }
+
+    /** Whether a statement has stopped the syncing of commits. The applier is then four times as fast. */
+    public boolean isSyncingRelaxed() {
+        return isSyncingRelaxed;
+    }
+
     public void setLocation(ServerLocation location) {
         network.eventQueue.applyChange(() -> serverLocation = location);
     }
@@ -473,6 +490,8 @@ public final class SimServer {
             storage.binlog.rotateAtStart();
             netTimeout = configuredNetTimeout;
             semiSyncStopWait = DEFAULT_SEMI_SYNC_STOP_WAIT;
+            isSyncingRelaxed = false;
+            hasReaderLock = false;
             isNetTimeoutSetByQuorate = false;
             commits.isReadOnly = !writable;
             commits.isSuperReadOnly = !writable && !isMariaDb();

@@ -6,11 +6,12 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
+import io.quorate.model.LockWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The client sessions of a simulated server. They hold no table locks and run no long transactions. */
+/** The client sessions of a simulated server. They run no long transactions. */
 record SimSessions(Connection connection) implements Clients.Writer {
 
     @Override
@@ -32,10 +33,13 @@ record SimSessions(Connection connection) implements Clients.Writer {
     @Override
     public int disconnect() throws ServerException {
         int[] killedCount = {0};
-        connection.change(
-                Statement.Kind.KILL_CLIENTS,
-                "KILL all clients",
-                server -> killedCount[0] = server.commits.killClients());
+        connection.change(Statement.Kind.KILL_CLIENTS, "KILL all clients", server -> {
+            killedCount[0] = server.commits.killClients();
+            if (server.hasReaderLock) {
+                killedCount[0]++;
+                server.changeReaderLock(false);
+            }
+        });
         return killedCount[0];
     }
 
@@ -72,12 +76,22 @@ record SimSessions(Connection connection) implements Clients.Writer {
         });
     }
 
+    @Override
+    public Optional<LockWait> findApplierLockWait() throws ServerException {
+        return connection.read(server -> Optional.of(new LockWait(
+                        /* isRowLock= */ false, 1, List.of(new LockWait.Holder(77, "report")), !server.isMariaDb()))
+                .filter(wait -> server.channel.applier.isWaitingForLock()));
+    }
+
     private static Optional<Blockage> blockage(SimServer server) {
         if (server.channel.isStopping()) {
             return Optional.of(Blockage.STOP_PENDING);
         }
         if (server.channel.applier.isWaitingForSemiSync()) {
             return Optional.of(Blockage.SEMI_SYNC_WAIT);
+        }
+        if (server.channel.applier.isWaitingForLock()) {
+            return Optional.of(Blockage.APPLIER_WAITING);
         }
         return server.hasBackupLock ? Optional.of(Blockage.BACKUP_LOCK) : Optional.empty();
     }

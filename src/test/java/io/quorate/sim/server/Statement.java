@@ -33,6 +33,7 @@ public record Statement(
         RESET_REPLICATION,
         SET_NET_TIMEOUT,
         SET_SEMI_SYNC,
+        SET_SYNCING,
         /** Changes the GTID state, or commits an empty transaction. */
         CHANGE_HISTORY,
         FLUSH_LOGS,

@@ -15,6 +15,7 @@ import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Instance;
+import io.quorate.model.LockWait;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
@@ -114,6 +115,11 @@ final class JdbcClients implements Clients.Writer {
     @Override
     public Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException {
         return blockageReader.read(hasBacklog);
+    }
+
+    @Override
+    public Optional<LockWait> findApplierLockWait() throws ServerException {
+        return blockageReader.readLockWait();
     }
 
     @Override

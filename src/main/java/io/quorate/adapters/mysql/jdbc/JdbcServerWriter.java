@@ -10,6 +10,7 @@ import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
@@ -199,5 +200,12 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     @Override
     public void killQuery(long connectionId) throws ServerException {
         call(callTimeout, connection -> connection.query(Statements.killQuery(connectionId)));
+    }
+
+    @Override
+    public void setSyncing(CommitSyncing syncing) throws ServerException {
+        for (String statement : Statements.setSyncing(syncing)) {
+            call(callTimeout, connection -> connection.query(statement));
+        }
     }
 }

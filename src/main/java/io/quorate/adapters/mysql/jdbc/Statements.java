@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
@@ -185,6 +186,15 @@ public final class Statements {
 
     static String setGlobal(String variable, boolean enabled) {
         return "SET GLOBAL " + variable + " = " + (enabled ? 1 : 0);
+    }
+
+    /** The new values apply only to later commits. A server syncs a binary log when it closes that file. */
+    public static List<String> setSyncing(CommitSyncing syncing) {
+        String change = "SET GLOBAL sync_binlog = " + syncing.syncBinlog()
+                + ", GLOBAL innodb_flush_log_at_trx_commit = " + syncing.flushRedoLog();
+        return syncing.waitsForDisk()
+                ? List.of(change, "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS", "FLUSH NO_WRITE_TO_BINLOG BINARY LOGS")
+                : List.of(change);
     }
 
     public static String setOfflineMode(boolean enabled) {

@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.sql.SessionRunner;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.Blockage;
+import io.quorate.model.LockWait;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +74,23 @@ public final class BlockageReader {
         }
         calls.call(session -> session.query("DO SLEEP(0.12)"));
         return readOnce(hasBacklog);
+    }
+
+    /** The sessions for whose lock the applier waits; empty if it waits for no lock. */
+    public Optional<LockWait> readLockWait() throws ServerException {
+        return calls.call(session -> {
+            boolean waitsForMetadataLock = queryIfAllowed(session, BLOCKED_THREADS_QUERY).stream()
+                    .anyMatch(thread -> thread.textOrEmpty("user").equals("system user")
+                            && thread.textOrEmpty("state").matches("Waiting for (.* lock|table flush)"));
+            boolean waitsForRowLock = !waitsForMetadataLock
+                    && Row.firstOf(queryIfAllowed(session, APPLIER_TRANSACTIONS_QUERY))
+                            .equals(Optional.of("LOCK WAIT"));
+            return waitsForMetadataLock || waitsForRowLock
+                    ? Optional.of(new LockWaitReader(
+                                    session, script.loadProfile(session).version(), List.of())
+                            .readHolders(waitsForRowLock, /* seconds= */ 1))
+                    : Optional.empty();
+        });
     }
 
     private Optional<Blockage> readOnce(boolean hasBacklog) throws ServerException {

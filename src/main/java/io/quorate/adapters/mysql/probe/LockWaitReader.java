@@ -53,7 +53,7 @@ final class LockWaitReader {
                 .max()
                 .orElse(0);
         if (seconds > 0) {
-            return Optional.of(withHolders(/* isRowLock= */ false, seconds, METADATA_LOCK_HOLDERS));
+            return Optional.of(readHolders(/* isRowLock= */ false, seconds));
         }
         return threads.stream().anyMatch(CommitStallReader::isWrite) ? readRowLockWait() : Optional.empty();
     }
@@ -65,13 +65,15 @@ final class LockWaitReader {
         if (seconds < LockWait.LONG_WAIT.toSeconds()) {
             return Optional.empty();
         }
+        return Optional.of(readHolders(/* isRowLock= */ true, seconds));
+    }
+
+    /** @param seconds how long the wait is known to have lasted */
+    LockWait readHolders(boolean isRowLock, long seconds) throws SQLException {
         String blockers = !version.isMariaDb() && version.isAtLeast(8, 0, 0)
                 ? "blocking_engine_transaction_id FROM performance_schema.data_lock_waits"
                 : "blocking_trx_id FROM information_schema.innodb_lock_waits";
-        return Optional.of(withHolders(/* isRowLock= */ true, seconds, ROW_LOCK_HOLDERS.formatted(blockers)));
-    }
-
-    private LockWait withHolders(boolean isRowLock, long seconds, String holdersQuery) throws SQLException {
+        String holdersQuery = isRowLock ? ROW_LOCK_HOLDERS.formatted(blockers) : METADATA_LOCK_HOLDERS;
         Set<Long> ids =
                 query(holdersQuery).stream().map(row -> row.numberOrZero("id")).collect(Collectors.toSet());
         List<Row> sessions = query("SHOW PROCESSLIST").stream()

@@ -61,6 +61,8 @@ class SettingTest {
             Map.entry("reopenPrimary", "true"),
             Map.entry("preferRemote", "true"),
             Map.entry("failoversPerHour", "3"),
+            Map.entry("disconnectBlockers", "true"),
+            Map.entry("relaxSyncing", "true"),
             Map.entry("rebuildBandwidth", "50"),
             Map.entry("repairReplication", "true"),
             Map.entry("repairGraceSeconds", "5"),

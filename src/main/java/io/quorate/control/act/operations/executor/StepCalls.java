@@ -399,6 +399,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
+    public Call setSyncing(SettingStep.SetSyncing step) {
+        return statement(() -> connection.setSyncing(step.syncing()));
+    }
+
+    @Override
     public Call setOfflineMode(SettingStep.SetOfflineMode step) {
         return statement(() -> connection.clients().setOfflineMode(step.isEnabled()));
     }

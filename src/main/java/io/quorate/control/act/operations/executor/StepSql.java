@@ -247,6 +247,11 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
+    public List<String> setSyncing(SettingStep.SetSyncing step) {
+        return Statements.setSyncing(step.syncing());
+    }
+
+    @Override
     public List<String> setOfflineMode(SettingStep.SetOfflineMode step) {
         return List.of(Statements.setOfflineMode(step.isEnabled()));
     }

@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan;
 
 import io.quorate.base.text.Plurals;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
@@ -83,6 +84,19 @@ public sealed interface SettingStep extends Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.setOfflineMode(this);
+        }
+    }
+
+    /** Unless the new values are the relaxed ones, also makes all earlier commits durable. */
+    record SetSyncing(InstanceKey key, CommitSyncing syncing) implements SettingStep {
+        @Override
+        public String describe() {
+            return syncing.waitsForDisk() ? "sync its commits again" : "stop syncing each commit";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.setSyncing(this);
         }
     }
 }

@@ -132,6 +132,8 @@ public sealed interface Step
 
         T setOfflineMode(SettingStep.SetOfflineMode step);
 
+        T setSyncing(SettingStep.SetSyncing step);
+
         T restart(SettingStep.Restart step);
 
         T prepareCloneDonor(CloneStep.PrepareCloneDonor step);

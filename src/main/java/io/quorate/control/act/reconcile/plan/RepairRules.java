@@ -2,6 +2,7 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class RepairRules {
     public static final List<String> UNFINISHED_WORK_TAGS = List.of(
             ReconnectIntent.TAG,
             OriginalNetTimeout.TAG,
+            RelaxedSyncing.TAG,
             IsolationFence.TAG,
             SemiSyncSettings.PENDING_TAG,
             PendingUndo.TAG,
@@ -53,6 +55,7 @@ public final class RepairRules {
         RELEASE_IF_PRIMARY_AGAIN(Queue.FENCE, Trigger.PRIMARY_PROBE),
         FINISH_RECONNECT(Queue.OTHER, Trigger.TIMER),
         RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
+        RESTORE_SYNCING(Queue.OTHER, Trigger.TIMER),
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
         CONVERGE(Queue.OTHER, Trigger.TIMER),
         UNDO(Queue.OTHER, Trigger.PROBE),
@@ -92,6 +95,7 @@ public final class RepairRules {
             case RELEASE_IF_PRIMARY_AGAIN -> FenceRules.releaseIfPrimaryAgain(facts);
             case FINISH_RECONNECT -> ReconnectRules.finishOrphanedReconnect(facts);
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
+            case RESTORE_SYNCING -> SyncingRule.nextRepair(facts);
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case CONVERGE -> ConvergenceRule.nextRepair(facts);
             case UNDO -> PrimaryWritesRule.nextRepair(facts);

@@ -124,7 +124,9 @@ public record RecoveryPolicy(
         return new Promotion(
                 values.get(RecoveryKeys.APPLY_MYSQL_PROMOTION_AFTER_MASTER_FAILOVER),
                 values.get(RecoveryKeys.MASTER_FAILOVER_DETACH_REPLICA_MASTER_HOST),
-                values.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS));
+                values.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS),
+                values.get(RecoveryKeys.DISCONNECT_BLOCKING_CLIENTS),
+                values.get(RecoveryKeys.RELAX_SYNCING_DURING_CATCH_UP));
     }
 
     private static LostServers lostServers(Values values, String owner) {
@@ -345,13 +347,25 @@ public record RecoveryPolicy(
      *     the server from its old source
      * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the
      *     old one
+     * @param disconnectsBlockers {@code DisconnectBlockingClients}
+     * @param relaxesSyncing {@code RelaxSyncingDuringCatchUp}
      */
-    public record Promotion(boolean appliesMySqlPromotion, boolean detachesIfNotApplied, boolean movesScheduledEvents) {
+    public record Promotion(
+            boolean appliesMySqlPromotion,
+            boolean detachesIfNotApplied,
+            boolean movesScheduledEvents,
+            boolean disconnectsBlockers,
+            boolean relaxesSyncing) {
 
         public static final Promotion DEFAULT = new Promotion(true, false);
 
         public Promotion(boolean appliesMySqlPromotion, boolean detachesIfNotApplied) {
-            this(appliesMySqlPromotion, detachesIfNotApplied, true);
+            this(
+                    appliesMySqlPromotion,
+                    detachesIfNotApplied,
+                    /* movesScheduledEvents= */ true,
+                    /* disconnectsBlockers= */ false,
+                    /* relaxesSyncing= */ false);
         }
     }
 

@@ -20,6 +20,7 @@ import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -297,6 +298,11 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void setSemiSyncReplica(boolean enabled) throws ServerException {
             server.beginCall("setSemiSyncReplica " + enabled);
+        }
+
+        @Override
+        public void setSyncing(CommitSyncing syncing) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

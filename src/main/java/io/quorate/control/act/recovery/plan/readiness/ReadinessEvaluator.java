@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs the real and simulated failures of one cluster through every check that a recovery must pass. */
 public final class ReadinessEvaluator {
@@ -221,10 +222,21 @@ public final class ReadinessEvaluator {
         return isSimulated
                 ? failure
                 : failure.withReprobedPositionsFromTopology()
+                        .withStoppedByRecovery(replicasChangedByRunningFailover(failed))
                         .withRequired(snapshot.required())
                         .withRecentTakeovers(
                                 snapshot.gateState().recoveries(),
                                 snapshot.gateState().serverStatuses());
+    }
+
+    /** Their stopped threads and interim sources are no reason for doubt. */
+    private List<InstanceKey> replicasChangedByRunningFailover(InstanceKey failed) {
+        return snapshot.gateState().recoveries().stream()
+                .filter(recovery ->
+                        recovery.isRunning() && recovery.failure().key().equals(failed))
+                .flatMap(recovery -> recovery.intent().stream())
+                .flatMap(intent -> Stream.concat(intent.stoppedReplicas().stream(), intent.successor().stream()))
+                .toList();
     }
 
     private Topology topologyForRecovery(RecoveryKind kind, InstanceKey failed, Topology topology) {

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
@@ -104,6 +105,8 @@ final class BlockedCandidates {
                 candidates.stream().map(ReplicaPosition::key).sorted().toList();
         context.record("all candidates are blocked; writes are unavailable until one is unblocked: " + keys
                 + "; to continue, end the backup or kill the blocking session on one of them");
+        BlockingClients blockingClients = new BlockingClients(context);
+        Deadline patience = context.tasks().deadline(BlockingClients.PATIENCE);
         while (true) {
             Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
             List<InstanceKey> unblockedKeys =
@@ -113,6 +116,10 @@ final class BlockedCandidates {
                     || returnPoll.evidence().isPresent()
                     || context.mustStop()) {
                 return unblockedKeys;
+            }
+            if (patience.isExpired()) {
+                blockages.forEach(blockingClients::release);
+                patience = context.tasks().deadline(BlockingClients.PATIENCE);
             }
             context.tasks().sleep(CHECK_INTERVAL);
         }

@@ -39,7 +39,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpWatch.class);
 
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STALL_TIMEOUT = BlockingClients.PATIENCE;
 
     /** The time between checks, and before the first check. An ordinary catch-up is over before the first check. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -50,6 +50,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     private final StalledCatchUp stallEvaluator;
     private final Measurement frozenMeasurement;
     private final InstanceKey candidate;
+    private final BlockingClients blockingClients;
     private final Map<InstanceKey, List<BinlogCoordinates>> lastCoordinates = new HashMap<>();
     private Instant lastProgress;
     private boolean isStallReported;
@@ -61,6 +62,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
         this.stallEvaluator = stallEvaluator;
         this.frozenMeasurement = frozenMeasurement;
         this.candidate = stallEvaluator.plan().successor();
+        this.blockingClients = new BlockingClients(context);
         this.lastProgress = context.tasks().instant();
     }
 
@@ -200,9 +202,16 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                         betterChoice.stalledCandidates()));
         if (alternativeMeasurement.isPresent()) {
             context.record(candidate + " is dropped in favor of another candidate; " + stallDescription);
-        } else if (!isStallReported) {
-            context.record("still waiting for " + candidate
-                    + ", because every other candidate is blocked or would lose more; " + stallDescription);
+        } else {
+            if (!isStallReported) {
+                context.record("still waiting for " + candidate
+                        + ", because every other candidate is blocked or would lose more; " + stallDescription);
+            }
+            freshPositions.values().stream()
+                    .filter(position -> watchedPositions.containsKey(position.key())
+                            || stallEvaluator.donors().contains(position.key()))
+                    .forEach(position ->
+                            position.blockage().ifPresent(cause -> blockingClients.release(position.key(), cause)));
         }
         isStallReported = true;
     }

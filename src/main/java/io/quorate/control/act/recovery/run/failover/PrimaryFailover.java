@@ -239,6 +239,10 @@ public final class PrimaryFailover implements Procedure {
             awaitIntent();
         }
 
+        if (!new FastCatchUp(context, state, candidate).run(oldPrimary)) {
+            return false;
+        }
+
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
         CatchUpWatch watch = CatchUpWatch.start(context, stallEvaluator, state.measurement);
         PlanReport report;
