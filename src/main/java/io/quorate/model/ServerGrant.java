@@ -44,6 +44,7 @@ public enum ServerGrant {
             "CREATE, SELECT, INSERT, DELETE",
             "CREATE, SELECT, INSERT, DELETE",
             "Write the probe's row"),
+    SYNCING(Feature.RELAX_SYNCING, "SYSTEM_VARIABLES_ADMIN", "SUPER", "Set `innodb_flush_log_at_trx_commit`"),
     PSEUDO_GTID(Feature.PSEUDO_GTID, "DROP", "DROP", "Inject Pseudo-GTID entries"),
     LIST_TABLES(Feature.CLONE, "REFERENCES", "REFERENCES", "List the tables that a copy would erase"),
     CLONE_DONOR(Feature.CLONE, "BACKUP_ADMIN", "", "Clone from a server"),
@@ -63,6 +64,7 @@ public enum ServerGrant {
         RESTARTS,
         DURABILITY,
         WRITE_PROBE,
+        RELAX_SYNCING,
         PSEUDO_GTID,
         CLONE,
         ADMIN_INTERFACE;
@@ -195,6 +197,7 @@ public enum ServerGrant {
     boolean isIncludedInSuper(ServerVersion version) {
         return switch (this) {
             case READ_ONLY -> !version.isMariaDb() || !version.isAtLeast(10, 11, 0);
+            case SYNCING -> true;
             case REPLICATION, SEMI_SYNC_SOURCE, SEMI_SYNC_REPLICA, PURGE, KILL, DEFINER ->
                 !version.isMariaDb() || !version.isAtLeast(11, 0, 1);
             default -> false;

@@ -77,7 +77,9 @@ public final class PrepareCommand implements Callable<Integer> {
     @Option(names = "--enable-gtids", description = "Enable GTIDs on servers that are in use.")
     private boolean enablesGtids;
 
-    @Option(names = "--parallel-apply", description = "Set up parallel apply also on servers that are in use.")
+    @Option(
+            names = "--parallel-apply",
+            description = "Set up parallel apply also on servers that are in use or need no restart otherwise.")
     private boolean appliesInParallel;
 
     @Option(
@@ -254,6 +256,7 @@ public final class PrepareCommand implements Callable<Integer> {
                 case WRITE_PROBE ->
                     config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0
                             || config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE);
+                case RELAX_SYNCING -> config.get(RecoveryKeys.RELAX_SYNCING_DURING_CATCH_UP);
                 case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
                 case CLONE ->
                     Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN))

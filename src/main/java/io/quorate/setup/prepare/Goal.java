@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param servers in the order of the command line
  * @param ownName the name by which a node identifies a server
  * @param needsDurability whether the configuration asks for lossless clusters
- * @param appliesInParallel whether servers that are in use get parallel apply too
+ * @param appliesInParallel whether every server gets parallel apply, even if only that needs a restart
  * @param probeTable empty unless nodes send test writes
  */
 public record Goal(

@@ -161,10 +161,12 @@ final class SettingPlanner {
 
     /**
      * Under load, most of a failover is the successor's backlog. These variables cannot change while the applier runs, so they
-     * go into the option file.
+     * go into the option file. They cause no restart of their own unless the operator asks for them.
      */
     private void planParallelApply(Server server) {
-        boolean isWanted = goal.appliesInParallel() || !fleet.isInUse(server);
+        boolean needsRestart = plan.lacks.stream()
+                .anyMatch(lack -> lack.server().equals(server.key()) && lack.remedy() == Remedy.OPTION_FILE);
+        boolean isWanted = goal.appliesInParallel() || (needsRestart && !fleet.isInUse(server));
         boolean isLacking = false;
         for (ParallelApply setting : ParallelApply.values()) {
             String value = server.settings().value(setting.variable()).orElse(null);

@@ -271,7 +271,7 @@ class PreparePlanTest {
     }
 
     @Test
-    void setsUpParallelApplyOnAServerInUseOnlyOnRequest() {
+    void parallelApplyCausesARestartOnlyOnRequest() {
         Server inUse = server(
                 2,
                 "11.4.2-MariaDB",
@@ -286,7 +286,14 @@ class PreparePlanTest {
         assertThat(plan(/* appliesInParallel= */ true, inUse).options.get(key(2)))
                 .containsAllEntriesOf(expected)
                 .doesNotContainKey("slave_parallel_workers");
-        assertThat(plan(empty(inUse)).options.get(key(2))).containsAllEntriesOf(expected);
+        assertThat(plan(empty(inUse)).needs(PreparationPlan.Remedy.OPTION_FILE)).isFalse();
+    }
+
+    @Test
+    void setsUpParallelApplyOnAnUnusedServerThatNeedsARestartAnyway() {
+        Server stock = server(2, "11.4.2-MariaDB", 0, 0, "replica_parallel_threads=0", "log_replica_updates=OFF");
+
+        assertThat(plan(empty(stock)).options.get(key(2))).containsEntry("slave_parallel_threads", "4");
     }
 
     @Test
@@ -300,7 +307,7 @@ class PreparePlanTest {
                 "replica_parallel_type=DATABASE",
                 "replica_preserve_commit_order=OFF");
 
-        assertThat(plan(empty(old)).options.get(key(2)))
+        assertThat(plan(/* appliesInParallel= */ true, old).options.get(key(2)))
                 .containsAllEntriesOf(Map.of(
                         "slave_parallel_workers", "8",
                         "slave_parallel_type", "LOGICAL_CLOCK",
