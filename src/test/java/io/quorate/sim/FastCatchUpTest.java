@@ -11,9 +11,11 @@ import io.quorate.model.RelaxedSyncing;
 import io.quorate.service.api.v2.ReadinessDocument.ReadinessWarning;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,24 @@ class FastCatchUpTest {
             assertThat(sim.server("db2").isWritable()).isFalse();
             assertThat(sim.tags("db2")).containsEntry(IncompleteData.TAG, "unsynced");
             assertEveryServerSyncs(sim);
+        });
+    }
+
+    @Test
+    void aMySqlReplicaKeepsItsBacklogWhenItIsRepointed() {
+        run(Flavor.MYSQL, true, script -> {
+            Simulation sim = script.sim();
+            List<Statement> stops = new ArrayList<>();
+            sim.watchStatements(statement -> {
+                if (RoleChangeScript.on("db3", Kind.STOP_REPLICATION).test(statement)) {
+                    stops.add(statement);
+                }
+            });
+
+            sim.faults().kill("db1");
+
+            script.awaitCluster("db2", "db3");
+            assertThat(stops).isNotEmpty().allMatch(stop -> stop.text().contains("IO"));
         });
     }
 }

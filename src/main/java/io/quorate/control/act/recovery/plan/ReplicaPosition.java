@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan;
 
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -16,6 +17,9 @@ import java.util.Optional;
  */
 public record ReplicaPosition(
         InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed, Optional<Blockage> blockage) {
+
+    /** Some hundred small transactions. */
+    private static final long LONG_BACKLOG_BYTES = 200_000;
 
     public ReplicaPosition {
         channels = List.copyOf(channels);
@@ -55,5 +59,15 @@ public record ReplicaPosition(
                 instance.channels(),
                 instance.gtid().executed(),
                 instance.impairments().blockage());
+    }
+
+    /** Whether the replica has one channel, whose running applier is far behind. Counts only the source's latest binary log. */
+    public boolean hasLongBacklog() {
+        if (channels.size() != 1 || !channels.get(0).sqlThread().isRunning()) {
+            return false;
+        }
+        BinlogCoordinates read = channels.get(0).readCoordinates();
+        BinlogCoordinates applied = channels.get(0).executedCoordinates();
+        return read.position() - (read.file().equals(applied.file()) ? applied.position() : 0) >= LONG_BACKLOG_BYTES;
     }
 }

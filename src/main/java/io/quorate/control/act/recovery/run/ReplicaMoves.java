@@ -96,13 +96,14 @@ public final class ReplicaMoves {
 
     private MoveOutcome moveUnlessBlocked(ServerSteps steps, Map<InstanceKey, ReplicaPosition> positions) {
         ReplicaPosition position = positions.get(steps.key());
-        if (position == null || position.blockage().isEmpty()) {
+        if (position == null) {
             return move(steps);
         }
-        Optional<Blockage> blockage = Blockages.find(position, context);
+        Optional<Blockage> blockage = position.blockage().flatMap(earlier -> Blockages.find(position, context));
         if (blockage.isEmpty()) {
-            return move(steps);
+            return move(RepointSteps.avoidingBacklog(steps, position));
         }
+
         return RepointSteps.avoidingBlockage(blockage.get(), steps, position.channels())
                 .map(this::move)
                 .orElseGet(

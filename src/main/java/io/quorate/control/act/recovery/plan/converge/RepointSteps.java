@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.plan.converge;
 
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Step;
+import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.model.Blockage;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Adapts a replica's repoint steps so that they work although the replica is blocked. */
+/** Adapts a replica's repoint steps so that they work although the replica is blocked or busy. */
 public final class RepointSteps {
 
     private RepointSteps() {}
@@ -24,6 +25,19 @@ public final class RepointSteps {
         }
         return stoppingOnlyIoThread(plannedSteps, channels)
                 .or(() -> Optional.of(plannedSteps).filter(steps -> !blockage.preventsStop()));
+    }
+
+    /**
+     * Lets a busy applier run on if the steps only stop the replica and move it. Stopping MySQL's workers takes as long as they
+     * need for their queues, and the new source's commits may be waiting for this replica.
+     */
+    public static ServerSteps avoidingBacklog(ServerSteps plannedSteps, ReplicaPosition position) {
+        boolean onlyStopsBeforeMove = plannedSteps.steps().stream()
+                .takeWhile(step -> !(step instanceof Step.ChangeSource))
+                .allMatch(Step.StopReplication.class::isInstance);
+        return position.hasLongBacklog() && onlyStopsBeforeMove
+                ? stoppingOnlyIoThread(plannedSteps, position.channels()).orElse(plannedSteps)
+                : plannedSteps;
     }
 
     /**

@@ -12,7 +12,6 @@ import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RelaxedSyncing;
@@ -29,9 +28,6 @@ import java.util.Optional;
  * and answers. The candidate's data is durable again before its ordinary catch-up begins.
  */
 record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate candidate) {
-
-    /** Some hundred small transactions. For fewer, the extra statements would cost more than they save. */
-    private static final long MIN_BACKLOG_BYTES = 200_000;
 
     /** Uptimes are imprecise, so a server that has just started would seem to have restarted afterwards. */
     private static final Duration MIN_UPTIME = Duration.ofSeconds(5);
@@ -85,8 +81,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
         if (!context.policy().promotion().relaxesSyncing()
                 || position == null
                 || position.blockage().isPresent()
-                || position.channels().size() != 1
-                || !hasLongBacklog(position.channels().get(0))) {
+                || !position.hasLongBacklog()) {
             return Optional.empty();
         }
         return state.failure
@@ -96,13 +91,6 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
                 .filter(server -> server.uptime().compareTo(MIN_UPTIME) >= 0)
                 .flatMap(server -> CommitSyncing.of(server.settings()))
                 .filter(CommitSyncing::waitsForDisk);
-    }
-
-    private static boolean hasLongBacklog(ReplicationChannel channel) {
-        BinlogCoordinates read = channel.readCoordinates();
-        BinlogCoordinates executed = channel.executedCoordinates();
-        long appliedInFile = read.file().equals(executed.file()) ? executed.position() : 0;
-        return channel.sqlThread().isRunning() && read.position() - appliedInFile >= MIN_BACKLOG_BYTES;
     }
 
     /** Another replica with everything that the candidate has received. */
