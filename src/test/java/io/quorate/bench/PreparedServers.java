@@ -35,11 +35,10 @@ final class PreparedServers implements AutoCloseable {
                 "ReplicationUser", "copier",
                 "ReplicationPassword", "copier-secret",
                 "MySQLHostnameResolveMethod", "report_host"));
-        // The sandbox turns MariaDB's TLS off, which is on after an installation.
-        ServerSpec spec = distribution.isMariaDb()
-                ? ServerSpec.stock(distribution).with("ssl=1")
-                : ServerSpec.stock(distribution);
-        this.servers = IntStream.range(0, 3).mapToObj(i -> sandbox.start(spec)).toList();
+        this.servers = IntStream.range(0, 3)
+                .parallel()
+                .mapToObj(i -> sandbox.start(ServerSpec.stock(distribution)))
+                .toList();
     }
 
     void prepare() throws IOException {
