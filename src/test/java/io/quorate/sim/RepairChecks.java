@@ -108,9 +108,10 @@ final class RepairChecks {
         }
     }
 
-    /** A rejoin that runs into an SQL error stops the replica, and reports that in its status. */
-    private boolean wasStoppedByFailedRejoin(SimServer replica) {
-        return replica.source().equals(Optional.of(cluster.primary().key()))
+    /** A rejoin reports in the replica's status that it has run into an SQL error, or that only a copy would help. */
+    private boolean hasReportedFailedRejoin(SimServer replica) {
+        return (replica.source().equals(Optional.of(cluster.primary().key()))
+                        || WholeCheck.lacksPurgedTransactions(replica, cluster.primary()))
                 && sim.state()
                         .recoveries()
                         .serverStatuses()
@@ -138,7 +139,7 @@ final class RepairChecks {
                 .flatMap(RepairProgress::parse);
         return primary == replica
                 || sim.state().recoveries().serverStatuses().isFenced(replica.key())
-                || wasStoppedByFailedRejoin(replica)
+                || hasReportedFailedRejoin(replica)
                 || PendingCopy.inTags(sim.tags(replica.name()))
                         .filter(copy -> copy.phase() == PendingCopy.Phase.FAILED)
                         .isPresent()

@@ -174,7 +174,7 @@ final class WholeCheck {
         return !checked.hasBeenPrimary(server) && lacksPurgedTransactions(server, primary);
     }
 
-    private static boolean lacksPurgedTransactions(SimServer server, SimServer primary) {
+    static boolean lacksPurgedTransactions(SimServer server, SimServer primary) {
         return primary.instance()
                 .gtid()
                 .purged()
