@@ -8,10 +8,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Stands in for the restore of a MariaDB server from a backup. It works only for a former primary whose errant transactions are
- * inserts of a {@link ProxiedLoad}.
+ * inserts of a {@link ProxiedLoad} or write probes.
  */
 final class MariaDbRewind {
 
@@ -20,9 +21,13 @@ final class MariaDbRewind {
     static void run(SandboxServer formerPrimary, SandboxServer primary) throws SQLException {
         Set<Long> errantRows = rows(formerPrimary);
         errantRows.removeAll(rows(primary));
-        String[] last =
-                formerPrimary.queryOne("SELECT @@gtid_binlog_pos").orElseThrow().split("-");
-        String common = last[0] + "-" + last[1] + "-" + (Long.parseLong(last[2]) - errantRows.size());
+        String serverId = formerPrimary.queryOne("SELECT @@server_id").orElseThrow();
+        String common = Stream.of(primary.queryOne("SELECT @@gtid_binlog_state")
+                        .orElseThrow()
+                        .split(","))
+                .filter(gtid -> gtid.contains("-" + serverId + "-"))
+                .findFirst()
+                .orElseThrow();
         try (Connection connection = formerPrimary.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION sql_log_bin = 0");

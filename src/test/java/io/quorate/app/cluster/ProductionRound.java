@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -171,18 +172,17 @@ final class ProductionRound {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /** Helps only a former primary whose errant transactions no client saw succeed. */
+    /** Helps only a server with errant transactions. */
     private void awaitWholeCluster() throws IOException, SQLException, InterruptedException {
         long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
         while (true) {
             Thread.sleep(2_000);
             List<JsonNode> findings = findings();
-            JsonNode unacknowledged = findings.stream()
-                    .filter(finding -> finding.path("code").asText().equals("unacknowledged_transactions"))
-                    .findFirst()
-                    .orElse(null);
-            if (unacknowledged != null) {
-                repair(unacknowledged);
+            Optional<JsonNode> errant = withCode(findings, "errant_transactions");
+            if (errant.isPresent()) {
+                repair(
+                        errant.get(),
+                        withCode(findings, "unacknowledged_transactions").isPresent());
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
                     && replicatingCount() == SERVERS.size() - 1
                     && client("readiness shop").status() == 0) {
@@ -193,6 +193,12 @@ final class ProductionRound {
                     .as("the cluster is whole again")
                     .isPositive();
         }
+    }
+
+    private static Optional<JsonNode> withCode(List<JsonNode> findings, String code) {
+        return findings.stream()
+                .filter(finding -> finding.path("code").asText().equals(code))
+                .findFirst();
     }
 
     private static boolean isInformation(JsonNode finding) {
@@ -216,20 +222,24 @@ final class ProductionRound {
         return reply.status() == 0 ? new ObjectMapper().readTree(reply.output()).findParents("code") : List.of();
     }
 
-    private void repair(JsonNode finding) throws IOException, SQLException, InterruptedException {
+    /** @param isProven whether Quorate has shown that no client saw the transactions succeed */
+    private void repair(JsonNode finding, boolean isProven) throws IOException, SQLException, InterruptedException {
         String server = SERVERS.stream()
-                .filter(name -> finding.toString().contains(name + ".example.com"))
+                .filter(name -> finding.path("message").asText().contains(name + ".example.com"))
                 .findFirst()
                 .orElseThrow();
-        JsonNode command = finding.findValue("command");
-        if (command != null && command.isTextual()) {
-            rebuild(server, command.asText());
-            help += "; " + server + " rebuilt as advised";
-        } else {
+        String key = server + ".example.com:3306";
+        if (hosts.server(server).distribution().isMariaDb()) {
             MariaDbRewind.run(hosts.server(server), hosts.server(onlyWritableServer()));
-            requireSuccess(client("rejoin " + server + ".example.com:3306"));
+            requireSuccess(client("rejoin " + key));
             help += "; " + server + " restored by hand";
+        } else {
+            rebuild(
+                    server,
+                    isProven ? finding.findValue("command").asText() : "quorate-client rebuild " + key + " --erase");
+            help += "; " + server + " rebuilt";
         }
+        help += isProven ? " as advised" : " without proof";
     }
 
     /** The server has no supervisor, so it stays down after the clone. */
