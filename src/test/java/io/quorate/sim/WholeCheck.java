@@ -169,9 +169,11 @@ final class WholeCheck {
         return lacksAcknowledgers(primary) && checked.blocksWrites() && lacksPurgedTransactions(server, primary);
     }
 
-    /** Only a failed primary is erased automatically. */
+    /** Only a failed primary is erased automatically, and only if the policy says so. */
     private boolean needsCopyThatNoPolicyPermits(SimServer server, SimServer primary) {
-        return !checked.hasBeenPrimary(server) && lacksPurgedTransactions(server, primary);
+        boolean mayBeErased = checked.hasBeenPrimary(server)
+                && List.of("clone", "rebuild").contains(checked.setting(RecoveryKeys.AUTOMATIC_REJOIN));
+        return !mayBeErased && lacksPurgedTransactions(server, primary);
     }
 
     static boolean lacksPurgedTransactions(SimServer server, SimServer primary) {
