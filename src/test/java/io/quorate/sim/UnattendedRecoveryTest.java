@@ -341,4 +341,24 @@ class UnattendedRecoveryTest {
                     .satisfies(finding -> assertThat(finding.action().command()).isEmpty());
         });
     }
+
+    @Test
+    void anEarlierRepointingDoesNotLengthenALongWaitForAHungMariaDbPrimary() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.PRIMARY_STALL_SECONDS, 30);
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
+            sim.addLoad(Duration.ofMillis(200));
+            script.start();
+            sim.faults().kill("db1");
+            script.awaitCluster("db2", "db3");
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().beginOutage("db2", Faults.Outage.HANG);
+
+            assertThat(sim.waitUntil(sim.server("db3")::isWritable, Duration.ofSeconds(40)))
+                    .isTrue();
+        });
+    }
 }

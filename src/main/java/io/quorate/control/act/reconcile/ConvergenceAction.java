@@ -189,7 +189,10 @@ final class ConvergenceAction {
         }
         try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, "convergence", guard, guard)) {
             PlanReport report = new PlanExecutor(
-                            writers, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
+                            writers,
+                            services.tasks(),
+                            LoweredTimeouts.forStartsIn(
+                                    repair.intent().primary().toString(), services))
                     .run(plan, guard, step -> {});
             planCount++;
             if (report.ranToCompletion() && failureCount < MAX_TIMELINE_ENTRIES) {

@@ -3,6 +3,8 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.Values;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.StepStateStore;
@@ -19,6 +21,23 @@ import java.util.concurrent.CompletionStage;
 public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepStateStore {
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Leaves time for the forced reconnect before {@link ServerGateway#SHORT_CONNECT_TIMEOUT_SECONDS} pass. */
+    private static final int MAX_WAIT_SECONDS = 10;
+
+    /**
+     * The store for plans that start replicas of this cluster. If the cluster waits long for a hung primary, the store declines, so
+     * that they start with their own timeout. A shorter one would end during the wait, and the thread would begin a connection
+     * attempt that MariaDB cannot stop.
+     */
+    public static StepStateStore forStartsIn(String cluster, RecoveryServices services) {
+        Values values = services.policies().of(cluster).values();
+        int waitSeconds = Math.max(
+                values.get(RecoveryKeys.PRIMARY_STALL_SECONDS), values.get(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS));
+        return waitSeconds > MAX_WAIT_SECONDS
+                ? StepStateStore.NONE
+                : new LoweredTimeouts(services.log(), services.tasks());
+    }
 
     /** Whether this is one of the values to which Quorate lowers {@code replica_net_timeout}. */
     public static boolean isLoweredValue(long seconds) {

@@ -94,7 +94,8 @@ public final class RecoveryContext implements AutoCloseable {
                         .flatMap(member -> member.observation().failure())
                         .filter(ProbeFailure::isUnreachable)
                         .isPresent());
-        this.executor = new PlanExecutor(writers, tasks, new LoweredTimeouts(services.log(), tasks));
+        this.executor = new PlanExecutor(
+                writers, tasks, LoweredTimeouts.forStartsIn(request.topology().name(), services));
     }
 
     public RecoveryRequest request() {
