@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** One event of the {@link ProductionSoak}, judged by an application that writes through the proxy. */
@@ -136,6 +137,20 @@ final class ProductionRound {
             return awaitWrites(load).plusSeconds(1);
         } finally {
             hosts.disk(server).deleteFillerFile();
+            killIfHung(server);
+        }
+    }
+
+    /** A MariaDB replica can stay blocked although its disk has space again. */
+    private void killIfHung(String server) {
+        boolean answers = CompletableFuture.supplyAsync(
+                        () -> hosts.server(server).replication().source())
+                .handle((source, failure) -> true)
+                .completeOnTimeout(false, 5, TimeUnit.SECONDS)
+                .join();
+        if (!answers) {
+            hosts.crash(server);
+            help += "; " + server + " hung, and was restarted";
         }
     }
 
