@@ -276,7 +276,7 @@ public final class Mutants {
             new Mutant(
                     "A server whose commits are blocked is a donor",
                     Invariant.COPY_CAN_FINISH,
-                    391,
+                    210,
                     new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor))", "")));
 
     private static Mutant withoutGateCheck(String bug, Invariant invariant, long seed, String check) {
