@@ -361,4 +361,23 @@ class UnattendedRecoveryTest {
                     .isTrue();
         });
     }
+
+    @Test
+    void aFencedServerThatRestartsTwiceWithinASecondIsSetReadOnly() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().kill("db1");
+            script.awaitCluster("db2", "db3");
+            script.restart("db2", /* isWritable= */ false, 0);
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.sleep(Duration.ofMillis(800));
+
+            script.restart("db1", /* isWritable= */ true, 0);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, SEVERAL_PROBES))
+                    .isTrue();
+        });
+    }
 }

@@ -7,6 +7,7 @@ import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RepairMemory {
 
     // Guarded by the server's RepairSchedule.
-    /** The start time of mysqld according to the last probe that showed the server read-only. */
+    /** The start time of mysqld according to the last probe that showed the server read-only, some seconds after that start. */
     private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
 
     private Map<String, Instant> tagFirstSeenTimes = Map.of();
@@ -63,7 +64,6 @@ final class RepairMemory {
             ServerStatuses statuses,
             Optional<Observation> observation,
             Instant now) {
-        // The start times of two quick restarts cannot be told apart, but a refused connection shows the restart.
         boolean isDown = observation
                 .flatMap(Observation::failure)
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
@@ -75,6 +75,7 @@ final class RepairMemory {
                     .filter(Observation::isLastCheckValid)
                     .ifPresent(probe -> probe.instance()
                             .filter(Instance::isReadOnly)
+                            .filter(server -> server.uptime().compareTo(PendingUndo.MIN_UPTIME) >= 0)
                             .ifPresent(server -> startTimeWhenLastReadOnly =
                                     Optional.of(probe.lastChecked().orElse(now).minus(server.uptime()))));
         }
