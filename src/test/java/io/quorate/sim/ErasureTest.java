@@ -524,4 +524,24 @@ class ErasureTest {
             assertThat(sim.tags("db3")).containsKey(PendingCopy.TAG);
         });
     }
+
+    /** The missing tag is a known issue. The export is complete all the same. */
+    @Test
+    void expectedFailureNoNodeRemembersWhichReplicaHasDiverged() {
+        run(Flavor.MARIADB, (sim, operator) -> {
+            start(sim, "db2");
+            loseLastCommits(sim);
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofSeconds(3)));
+            sim.sleep(Duration.ofSeconds(1));
+            sim.server("db2").startReplication(ReplicationThreads.BOTH);
+            sim.sleep(Duration.ofSeconds(30));
+            assertThat(sim.tags("db2")).doesNotContainKey(ReplicationGap.TAG);
+
+            stop(sim, "db2");
+            operator.rebuild("db2", "db1", Consent.ERASE);
+
+            assertThat(SimCloning.erasures(sim.server("db2"))).isOne();
+        });
+    }
 }

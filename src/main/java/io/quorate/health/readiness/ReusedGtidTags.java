@@ -2,6 +2,7 @@ package io.quorate.health.readiness;
 
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -17,6 +18,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -138,14 +140,21 @@ final class ReusedGtidTags {
      * replicas replicate from it again.
      */
     private static boolean isObsolete(Member server, ClusterView cluster, RecoveryHistory history) {
-        boolean hasReplicatingReplicas =
-                cluster.topology().replicasOf(server.key()).stream().anyMatch(Member::isReplicating)
-                        && cluster.diagnoses().stream()
-                                .noneMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        boolean hasReplicatingReplicas = cluster.topology().replicasOf(server.key()).stream()
+                        .anyMatch(Member::isReplicating)
+                && cluster.topology().serversBelow(server.key()).stream().anyMatch(ReusedGtidTags::isMarkedOrCopied)
+                && cluster.diagnoses().stream()
+                        .noneMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
         return server.isLastCheckValid()
                 && !history.serverStatuses().isFenced(server.key())
                 && history.running().isEmpty()
                 && (hasReplicatingReplicas || (server.isReplicating() && !server.isCoPrimary()));
+    }
+
+    /** If no replica is, a change of leader has lost the knowledge of which one holds the lost transactions. */
+    private static boolean isMarkedOrCopied(Member replica) {
+        Map<String, String> tags = replica.annotations().tags();
+        return tags.containsKey(ReplicationGap.TAG) || tags.containsKey(PendingCopy.FINISHED_TAG);
     }
 
     private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {
