@@ -31,6 +31,7 @@ class ReservedStateTest {
             "lost-commits",
             "intact-restart",
             "lossless-until",
+            "relaxed-syncing",
             "semi-sync-pending",
             "replaced-source",
             "undo-pending");

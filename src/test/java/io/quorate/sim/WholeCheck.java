@@ -141,7 +141,7 @@ final class WholeCheck {
                 || hasLostOwnWrites(server, primary)
                 || looksReplaced(server)
                 || (faults.hasLostData(server) && sim.tags(server.name()).containsKey(LostTransactions.REUSED_TAG))
-                || wasRefusedBeforeThePrimaryLostData(server, primary)
+                || wasRefusedAndHasLostData(server)
                 || sim.tags(server.name()).containsKey(PendingCopy.TAG)
                 || sim.tags(server.name()).containsKey(IncompleteData.TAG);
         boolean isLeftOutByPolicy =
@@ -192,11 +192,9 @@ final class WholeCheck {
                                 write.server() == server && primary.hasRowOf(write) && !server.hasRowOf(write));
     }
 
-    /** The two servers may have lost the same transactions, but the primary has reused their GTIDs since. */
-    private boolean wasRefusedBeforeThePrimaryLostData(SimServer server, SimServer primary) {
+    /** A person has been told of its transactions. A later rejoin would end that report, although a crash has destroyed them. */
+    private boolean wasRefusedAndHasLostData(SimServer server) {
         return faults.hasLostData(server)
-                && faults.hasLostData(primary)
-                && faults.mayReuseGtids(checked)
                 && sim.state()
                         .recoveries()
                         .serverStatuses()

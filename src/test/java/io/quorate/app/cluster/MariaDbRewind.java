@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,14 @@ final class MariaDbRewind {
                 .filter(gtid -> gtid.contains("-" + serverId + "-"))
                 .findFirst()
                 .orElseThrow();
+        String state = Stream.concat(
+                        Stream.of(formerPrimary
+                                        .queryOne("SELECT @@gtid_binlog_state")
+                                        .orElseThrow()
+                                        .split(","))
+                                .filter(gtid -> !gtid.contains("-" + serverId + "-")),
+                        Stream.of(common))
+                .collect(Collectors.joining(","));
         try (Connection connection = formerPrimary.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION sql_log_bin = 0");
@@ -35,7 +44,7 @@ final class MariaDbRewind {
                 statement.execute("DELETE FROM " + ProxiedLoad.TABLE + " WHERE n = " + row);
             }
             statement.execute("RESET MASTER");
-            statement.execute("SET GLOBAL gtid_binlog_state = '" + common + "'");
+            statement.execute("SET GLOBAL gtid_binlog_state = '" + state + "'");
             statement.execute("SET GLOBAL gtid_slave_pos = '" + common + "'");
         }
     }
