@@ -6,6 +6,8 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerStatus;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -280,6 +282,39 @@ class UnfinishedTakeoverTest {
             sim.faults().endOutage("db1");
 
             script.awaitCluster("db2", "db1", "db3");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aTargetThatReturnsWithItsOldSourceIsNotTakenForAChangeByHand(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Kind.STOP_REPLICATION),
+                            () -> sim.faults().kill("db2"));
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server().name().equals("db1")
+                                    && !sim.server("db2").isRunning(),
+                            () -> sim.faults().loseNextProposalOutcome(/* isCommitted= */ false));
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.state()
+                            .recoveries()
+                            .serverStatuses()
+                            .of(sim.key("db1"))
+                            .map(ServerStatus::state))
+                    .isNotEqualTo(Optional.of(ServerStatus.State.RELEASED));
+            assertThat(sim.server("db2").source()).isEmpty();
         });
     }
 }

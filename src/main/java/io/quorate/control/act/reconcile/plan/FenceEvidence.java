@@ -48,7 +48,8 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         // The target of an unfinished takeover still has this server as its source. The convergence tells that from a
         // change by hand.
         if (ServerFacts.tag(state, status.primary(), ReservedTags.REPLACED_SOURCE_TAG)
-                .isPresent()) {
+                        .isPresent()
+                || isTargetStillToBeDisconnected(state)) {
             return false;
         }
         boolean successorKeepsChannel = !failoverResetsReplication || status.role() == Role.CO_PRIMARY;
@@ -57,6 +58,15 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
                 .filter(successor ->
                         SourceChain.of(successor, status.key(), serverLookup).contains(status.key()))
                 .filter(successor -> !successorKeepsChannel || (successor.isReadOnly() && hasTakenOverFrom(successor)))
+                .isPresent();
+    }
+
+    /** The proposal of the target's tag can be lost, whereas its intent comes with the promotion. */
+    private boolean isTargetStillToBeDisconnected(ReplicatedState state) {
+        return state.clusterIntents()
+                .changing(status.primary())
+                .flatMap(intent -> intent.server(status.primary()))
+                .filter(entry -> !entry.isOfFailover() && entry.wantedSource().isEmpty())
                 .isPresent();
     }
 
