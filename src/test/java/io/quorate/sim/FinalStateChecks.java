@@ -125,6 +125,8 @@ final class FinalStateChecks {
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
+                    // An unfinished copy claims the server, and repoints it when it ends.
+                    && !tagsOf(server).containsKey(PendingCopy.TAG)
                     && !cluster.isTampered(server)
                     && !cluster.hasTamperedPrimary()) {
                 return Optional.of(server.name() + " is still waiting to be repointed");

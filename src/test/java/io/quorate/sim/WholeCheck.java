@@ -215,7 +215,8 @@ final class WholeCheck {
         if (server.isOffline() || server.isNetTimeoutLowered()) {
             return Optional.of(server + " keeps offline_mode or a lowered replica_net_timeout");
         }
-        if (sim.state().clusterIntents().changing(server.key()).isPresent()) {
+        if (sim.state().clusterIntents().changing(server.key()).isPresent()
+                && !sim.tags(server.name()).containsKey(PendingCopy.TAG)) {
             return Optional.of(server + " keeps an entry in the intent");
         }
         return UNFINISHED_WORK_TAGS.stream()
