@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.Rotation;
 import io.quorate.app.LocalNode;
 import io.quorate.cli.ClientMain;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -137,6 +138,13 @@ class PrepareStockIT {
         await().atMost(TIMEOUT).until(() -> servers.stream().allMatch(server -> uptimeSeconds(server) >= 10));
         try (LocalNode node = LocalNode.withSeeds(List.of(servers.get(0).key()), settings)) {
             awaitLosslessAndReady(node);
+            await("the cluster's ID, which a drill needs")
+                    .atMost(TIMEOUT)
+                    .until(() -> node.readModel()
+                            .view()
+                            .clusterByAlias("shop")
+                            .flatMap(ClusterView::id)
+                            .isPresent());
             client(node, "readiness", "shop");
             client(node, "drill", "shop", "--yes");
             awaitLosslessAndReady(node);
