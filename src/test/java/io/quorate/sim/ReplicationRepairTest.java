@@ -26,12 +26,16 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -514,6 +518,26 @@ class ReplicationRepairTest {
             sim.sleep(LONG_WAIT);
 
             assertThat(sim.server("db2").isWritable()).isTrue();
+        });
+    }
+
+    @Test
+    void aLostStartIsNotRepeatedOnceItWouldDiscardRelayLogs() {
+        Simulation.run(sim -> {
+            sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of());
+            RepairScript script = RepairScript.start(sim, Flavor.MARIADB);
+            sim.server("db2").setRetryLimit(1);
+            sim.server("db2").setConnectRetry(Duration.ofMillis(200));
+            script.timeOutOnLock("db2", 1);
+            Predicate<Statement> isStart = RoleChangeScript.on("db2", Statement.Kind.START_REPLICATION);
+            sim.faults().beforeStatement(isStart, () -> sim.faults().kill("db1"));
+            sim.faults().onStatement(isStart, StatementOutcome.LOSE_REQUEST);
+
+            sim.await("the repair", () -> !sim.server("db1").isRunning());
+            Set<Long> held = sim.server("db2").heldWrites();
+            sim.sleep(Duration.ofSeconds(5));
+
+            assertThat(sim.server("db2").heldWrites()).containsAll(held);
         });
     }
 }

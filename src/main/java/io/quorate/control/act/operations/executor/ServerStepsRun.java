@@ -204,6 +204,7 @@ final class ServerStepsRun {
             return StepEffects.isRepeatable(step)
                     && rejectionReason().isEmpty()
                     && connection.isSettled()
+                    && !StepEffects.wouldNowDiscardRelayLogs(step, connection)
                     && !isAbandoned
                     && context.guard().rejectionReason().isEmpty();
         } catch (ServerException unreachable) {

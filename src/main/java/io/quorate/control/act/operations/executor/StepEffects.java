@@ -34,6 +34,18 @@ final class StepEffects {
                 || step instanceof BinlogStep.SetSlavePosFromBinlog;
     }
 
+    /** Whether MariaDB's I/O thread has given up, so that a start of the SQL thread would delete the relay logs. */
+    static boolean wouldNowDiscardRelayLogs(Step step, ServerGateway server) throws ServerException {
+        return step instanceof Step.StartReplication start
+                && start.threads() == Step.Threads.SQL
+                && server.readStatus()
+                        .channel(start.channel())
+                        .filter(channel -> channel.wouldPurgeRelayLogs()
+                                && channel.ioThread() == ThreadState.STOPPED
+                                && channel.ioError().isPresent())
+                        .isPresent();
+    }
+
     /**
      * False if the effect is absent or cannot be read. A server that should become writable is never confirmed here,
      * because it may have restarted writable, without the settings of the preceding steps.
