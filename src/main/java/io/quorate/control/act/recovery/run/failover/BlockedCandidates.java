@@ -106,7 +106,7 @@ final class BlockedCandidates {
         context.record("all candidates are blocked; writes are unavailable until one is unblocked: " + keys
                 + "; to continue, end the backup or kill the blocking session on one of them");
         BlockingClients blockingClients = new BlockingClients(context);
-        Deadline patience = context.tasks().deadline(BlockingClients.PATIENCE);
+        Deadline gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
         while (true) {
             Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
             List<InstanceKey> unblockedKeys =
@@ -117,9 +117,9 @@ final class BlockedCandidates {
                     || context.mustStop()) {
                 return unblockedKeys;
             }
-            if (patience.isExpired()) {
+            if (gracePeriod.isExpired()) {
                 blockages.forEach(blockingClients::release);
-                patience = context.tasks().deadline(BlockingClients.PATIENCE);
+                gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
             }
             context.tasks().sleep(CHECK_INTERVAL);
         }

@@ -17,7 +17,7 @@ import java.util.Set;
 final class BlockingClients {
 
     /** How long a client may hold up a failover. Most queries and the locks of a hot backup end sooner. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
@@ -28,7 +28,7 @@ final class BlockingClients {
         this.context = context;
     }
 
-    /** To be called, from any thread, for a replica that the failover has awaited for {@link #PATIENCE}. */
+    /** To be called, from any thread, for a replica that the failover has awaited for {@link #GRACE_PERIOD}. */
     void release(InstanceKey replica, Blockage blockage) {
         Optional<LockWait> wait = blockage == Blockage.APPLIER_WAITING ? readLockWait(replica) : Optional.empty();
         // An idle table lock delays nothing.

@@ -39,7 +39,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpWatch.class);
 
-    private static final Duration STALL_TIMEOUT = BlockingClients.PATIENCE;
+    private static final Duration STALL_TIMEOUT = BlockingClients.GRACE_PERIOD;
 
     /** The time between checks, and before the first check. An ordinary catch-up is over before the first check. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
