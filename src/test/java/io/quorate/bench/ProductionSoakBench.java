@@ -25,7 +25,7 @@ public final class ProductionSoakBench {
                 args.length > 2 ? ServerDistribution.valueOf(args[2]) : ServerDistribution.MYSQL_8_4;
         List<Event> events = args.length > 3
                 ? Arrays.stream(args).skip(3).map(Event::valueOf).toList()
-                : ProductionSoak.draw(rounds, seed, distribution);
+                : ProductionSoak.draw(rounds, seed);
         Report.begin("Soak of the production set-up: " + distribution + ", seed " + seed);
         Path folder = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "soak");

@@ -9,8 +9,10 @@ import io.quorate.app.settings.Features;
 import io.quorate.base.tls.Pem;
 import io.quorate.base.tls.TlsContexts;
 import io.quorate.config.Configuration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.AlertKeys;
 import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RaftKeys;
 import io.quorate.config.keys.TopologyKeys;
@@ -77,6 +79,30 @@ class SetupCommandsTest {
             assertThat(configuration.get(RaftKeys.DATA_CENTER)).isEqualTo(node.startsWith("node1") ? "ams" : "");
             assertThat(configuration.get(AlertKeys.ALERT_RECEIVERS)).containsOnlyKeys("alertmanager");
         }
+    }
+
+    @Test
+    void theNodesGetTheSshFilesAndACopyHookUnlessTheyHaveOne() throws IOException {
+        succeed("init " + NODES);
+        Path edited = folder.configuration("10.0.0.3");
+        Files.writeString(
+                edited,
+                ConfigText.read(edited)
+                        .with(HookKeys.COPY_PROCESSES, List.of("restore"))
+                        .text());
+        SshCopies copies = new SshCopies(folder);
+        Files.writeString(folder.root().resolve("ssh-key"), "key");
+        assertThat(copies.missingFiles()).containsExactly(folder.root().resolve("known-hosts"));
+        Files.writeString(folder.root().resolve("known-hosts"), "hosts");
+
+        assertThat(copies.save().replaced()).hasSize(2).doesNotContain(edited);
+
+        for (String node : folder.nodes()) {
+            assertThat(folder.requireValid(node).hooks(HookPoint.COPY)).hasSize(1);
+            assertThat(folder.nodeFiles(node).resolve("ssh-key")).hasContent("key");
+            assertThat(folder.nodeFiles(node).resolve("known-hosts")).hasContent("hosts");
+        }
+        assertThat(copies.save().replacementNotice()).isEmpty();
     }
 
     @Test

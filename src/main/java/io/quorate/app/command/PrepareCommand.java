@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.config.Configuration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DrillKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.Key;
@@ -17,6 +18,8 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerGrant.Feature;
 import io.quorate.model.ServerGrant.Scope;
 import io.quorate.model.TableName;
+import io.quorate.setup.FileChanges;
+import io.quorate.setup.SshCopies;
 import io.quorate.setup.prepare.Goal;
 import io.quorate.setup.prepare.Preparation;
 import java.io.Console;
@@ -160,13 +163,33 @@ public final class PrepareCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        Preparation.Outcome outcome = new Preparation(goal, optionFiles.orElseGet(setup::optionFiles), out, err)
-                .run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm);
+        Preparation preparation = new Preparation(goal, optionFiles.orElseGet(setup::optionFiles), out, err);
+        Preparation.Outcome outcome =
+                preparation.run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm);
         if (outcome != Preparation.Outcome.FAILED && !isDryRun && !isDeclined) {
             dataCenters.save(setup.folder(), out);
+            if (preparation.hasMariaDb() && setup.folder().isPresent()) {
+                setUpCopies(new SshCopies(setup.folder().get()), config.get(), out);
+            }
             out.flush();
         }
         return outcome.exitCode;
+    }
+
+    private static void setUpCopies(SshCopies copies, Configuration config, PrintWriter out) throws IOException {
+        List<Path> missing = copies.missingFiles();
+        if (missing.isEmpty()) {
+            FileChanges.Result result = copies.save();
+            if (!result.created().isEmpty() || !result.replaced().isEmpty()) {
+                out.println();
+                result.replacementNotice().forEach(out::println);
+                out.println("The nodes' files now let them rebuild a server over SSH. If the nodes are running, copy"
+                        + " those files and reload the nodes.");
+            }
+        } else if (config.hooks(HookPoint.COPY).isEmpty()) {
+            out.println("\nNote: The nodes cannot rebuild a MariaDB server, because " + missing.get(0) + " is missing."
+                    + " \"Set up production\" in the manual shows how to create it. Then repeat this command.");
+        }
     }
 
     private ParameterException usage(String message) {

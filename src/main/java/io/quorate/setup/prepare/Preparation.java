@@ -55,6 +55,7 @@ public final class Preparation {
     private final OptionFiles optionFiles;
     private final PrintWriter out;
     private final PrintWriter err;
+    private boolean hasMariaDb;
 
     public Preparation(Goal goal, Path optionFolder, PrintWriter out, PrintWriter err) {
         this.goal = goal;
@@ -83,8 +84,15 @@ public final class Preparation {
         }
     }
 
+    /** Whether the run has found a MariaDB server. */
+    public boolean hasMariaDb() {
+        return hasMariaDb;
+    }
+
     private Outcome run(AdminSessions sessions, BooleanSupplier consent) throws Failure, InterruptedException {
         Fleet fleet = read(sessions, UNCHANGED);
+        hasMariaDb =
+                fleet.servers().stream().anyMatch(server -> server.version().isMariaDb());
         PreparationPlan plan = PreparationPlan.of(goal, fleet);
         failIfAny(plan.refusals, UNCHANGED);
         StepRunner checks = new StepRunner(goal, sessions, fleet);

@@ -21,7 +21,7 @@ record ManualPage(String text) {
 
     /** Returns the text between the given second-level heading and the next such heading. */
     ManualPage section(String title) {
-        String heading = "\n## " + title + "\n";
+        String heading = "## " + title + "\n";
         assertThat(text).contains(heading);
         int start = text.indexOf(heading) + heading.length();
         int end = text.indexOf("\n## ", start);

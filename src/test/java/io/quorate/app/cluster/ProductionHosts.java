@@ -24,14 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The hosts of docs/deployment.md, each with its own network namespace and {@link PrivateRoot}, and a workstation.
- * There is no sshd and no systemd: on the workstation, {@code ssh} and {@code scp} enter the other host's root, and
- * {@code systemctl} leaves a request that this class then carries out.
+ * On the workstation, {@code ssh} and {@code scp} enter the other host's root; only MariaDB's hosts run an sshd, for the copy hook.
+ * There is no systemd: {@code systemctl} leaves a request that this class then carries out.
  */
 final class ProductionHosts implements AutoCloseable {
 
@@ -76,6 +77,10 @@ final class ProductionHosts implements AutoCloseable {
     void start(ServerDistribution distribution) throws IOException {
         List<String> names =
                 Stream.of(NODES, SERVERS, List.of(PROXY)).flatMap(List::stream).toList();
+        if (diskMegabytes > 0) {
+            // A private root sees only earlier mounts.
+            SERVERS.forEach(name -> disks.put(name, closeLater(SmallDisk.mountFreezable(diskMegabytes))));
+        }
         NamespaceNetwork network = closeLater(NamespaceNetwork.open(names.size()));
         for (String name : names) {
             NodeHost host = network.nodeHosts().get(hosts.size());
@@ -102,12 +107,12 @@ final class ProductionHosts implements AutoCloseable {
             prefix.add(sharedHostsFile.toString());
             ServerSpec spec = ServerSpec.stock(distribution).with("port=3306", "bind-address=0.0.0.0");
             SandboxHost host = new SandboxHost(host(name).address(), prefix);
-            if (diskMegabytes > 0) {
-                disks.put(name, closeLater(SmallDisk.mountFreezable(diskMegabytes)));
-            }
             servers.put(name, closeLater(TestServers.sandbox(distribution).start(spec, host)));
             if (diskMegabytes > 0) {
                 disk(name).moveDataOf(server(name));
+            }
+            if (distribution.isMariaDb()) {
+                startSshServer(name);
             }
         }
         for (String name :
@@ -122,6 +127,25 @@ final class ProductionHosts implements AutoCloseable {
                 "root",
                 "exec prometheus-alertmanager --config.file=/tmp/alerts.yml --storage.path=/tmp/alerts"
                         + " --cluster.listen-address=");
+    }
+
+    /** Also lets the host's own programs reach, stop and start its MariaDB server. */
+    private void startSshServer(String name) throws IOException {
+        PrivateRoot root = host(name).root();
+        root.shareDirectory(server(name).dataFolder().getParent(), "root");
+        if (diskMegabytes > 0) {
+            root.shareDirectory(disk(name).folder(), "root");
+        }
+        Files.writeString(file(name, "/etc/mysql/conf.d/client.cnf"), "[client]\nhost=127.0.0.1\n");
+        writeScript(
+                host(name),
+                "systemctl",
+                "echo \"$*\" >>/tmp/systemctl; while [[ $2 == mariadb && -e /tmp/systemctl ]]; do sleep 0.05; done");
+        root.run(
+                "root",
+                "rm -rf /etc/ssh/ssh_host_* ~/.ssh; mkdir /run/sshd;"
+                        + " ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key");
+        startService(name, "sshd", "root", "exec /usr/sbin/sshd -D -e");
     }
 
     void installPackage(String name) throws IOException {
@@ -182,6 +206,20 @@ final class ProductionHosts implements AutoCloseable {
         return Commands.runUnchecked(command(name, "root", script));
     }
 
+    /** Runs a command that rebuilds the server, and meanwhile stands in for the server's supervisor. */
+    Commands.Outcome runRebuild(String server, String script) throws IOException, InterruptedException {
+        CompletableFuture<Commands.Outcome> outcome = CompletableFuture.supplyAsync(() -> runOn("workstation", script));
+        while (!outcome.isDone()) {
+            Thread.sleep(200);
+            if (server(server).distribution().isMariaDb()) {
+                runServiceRequests();
+            } else {
+                boot(server);
+            }
+        }
+        return outcome.join();
+    }
+
     /** The end of each service's log. */
     String logs() {
         return services.keySet().stream()
@@ -217,14 +255,18 @@ final class ProductionHosts implements AutoCloseable {
         for (String name : hosts.keySet()) {
             Path requests = file(name, "/tmp/systemctl");
             List<String> lines = Files.exists(requests) ? Files.readAllLines(requests) : List.of();
-            Files.deleteIfExists(requests);
             for (String request : lines) {
                 switch (request) {
                     case "restart mysql" -> restartServer(name);
+                    case "stop mariadb" -> server(name).stop();
+                    case "start mariadb" -> server(name).start();
                     case "restart haproxy" -> startProxy();
                     case "enable --now quorate", "restart quorate" -> startNode(name);
                     default -> throw new AssertionError("unexpected on " + name + ": systemctl " + request);
                 }
+            }
+            if (!lines.isEmpty()) {
+                Files.delete(requests);
             }
         }
     }

@@ -15,6 +15,7 @@ record ProductionPage(ProductionHosts hosts) {
 
     static final String LOGIN = ". quorate-setup/admin.env\n";
 
+    private static final String MARIADB_SECTION = "On MariaDB, allow rebuilds";
     private static final Pattern STATEMENT = Pattern.compile("(?m)^for (?s:.*?)^done$|^.+$");
     private static final int RESTART_NEEDED = 3;
 
@@ -24,7 +25,7 @@ record ProductionPage(ProductionHosts hosts) {
         hosts.start(distribution);
         String login = "";
         boolean hasPrepared = false;
-        for (String statement : statements(ManualPage.read("docs/deployment.md"))) {
+        for (String statement : statements(distribution)) {
             String script = login + statement;
             if (statement.startsWith(". ")) {
                 login = statement + "\n";
@@ -56,12 +57,26 @@ record ProductionPage(ProductionHosts hosts) {
         return run(LOGIN + "quorate-client " + arguments, 0);
     }
 
+    /** Runs a command that rebuilds the server, and requires its success. */
+    void rebuild(String server, String command) throws IOException, InterruptedException {
+        Commands.Outcome outcome = hosts.runRebuild(server, "cd /tmp && " + LOGIN + command);
+        assertThat(outcome.status()).as(outcome.output()).isZero();
+    }
+
     String run(String script, int expectedStatus) throws IOException, InterruptedException {
         Commands.Outcome outcome = hosts.type(script);
         assertThat(outcome.status())
                 .as(() -> script + "\n" + outcome.output() + "\n" + hosts.logs())
                 .isEqualTo(expectedStatus);
         return outcome.output();
+    }
+
+    static List<String> statements(ServerDistribution distribution) throws IOException {
+        ManualPage page = ManualPage.read("docs/deployment.md");
+        List<String> skipped = distribution.isMariaDb() ? List.of() : statements(page.section(MARIADB_SECTION));
+        return statements(page).stream()
+                .filter(statement -> !skipped.contains(statement))
+                .toList();
     }
 
     static List<String> statements(ManualPage page) {

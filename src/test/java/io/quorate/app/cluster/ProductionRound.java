@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One event of the {@link ProductionSoak}, judged by an application that writes through the proxy. */
@@ -81,6 +82,14 @@ final class ProductionRound {
     private Duration cause(Event event, ProxiedLoad load) throws IOException, SQLException, InterruptedException {
         switch (event) {
             case PRIMARY_CRASHES -> hosts.crash(primary);
+            case PRIMARY_CRASHES_WITH_UNSENT_COMMITS -> {
+                routeToReplicas("add");
+                Thread.sleep(100);
+                hosts.crash(primary);
+                Duration wait = awaitWrites(load);
+                routeToReplicas("del");
+                return wait;
+            }
             case PRIMARY_REBOOTS -> {
                 hosts.shutDown(primary);
                 hosts.boot(primary);
@@ -122,10 +131,19 @@ final class ProductionRound {
             }
             case REPLICA_IS_REBUILT -> {
                 requireSuccess(client("stop-replica " + replica + ".example.com:3306"));
-                rebuild(replica, "quorate-client rebuild " + replica + ".example.com:3306 --erase");
+                rebuild(replica, rebuildCommand(replica));
             }
         }
         return awaitWrites(load);
+    }
+
+    private void routeToReplicas(String change) {
+        requireSuccess(hosts.runOn(
+                primary,
+                SERVERS.stream()
+                        .filter(name -> !name.equals(primary))
+                        .map(name -> "ip route " + change + " blackhole " + hosts.address(name))
+                        .collect(Collectors.joining(" && "))));
     }
 
     /** Frees the space once writes have resumed. */
@@ -188,7 +206,7 @@ final class ProductionRound {
     }
 
     /** Helps only a server with errant transactions. */
-    private void awaitWholeCluster() throws IOException, SQLException, InterruptedException {
+    private void awaitWholeCluster() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
         while (true) {
             Thread.sleep(2_000);
@@ -238,33 +256,21 @@ final class ProductionRound {
     }
 
     /** @param isProven whether Quorate has shown that no client saw the transactions succeed */
-    private void repair(JsonNode finding, boolean isProven) throws IOException, SQLException, InterruptedException {
+    private void repair(JsonNode finding, boolean isProven) throws IOException, InterruptedException {
         String server = SERVERS.stream()
                 .filter(name -> finding.path("message").asText().contains(name + ".example.com"))
                 .findFirst()
                 .orElseThrow();
-        String key = server + ".example.com:3306";
-        if (hosts.server(server).distribution().isMariaDb()) {
-            MariaDbRewind.run(hosts.server(server), hosts.server(onlyWritableServer()));
-            requireSuccess(client("rejoin " + key));
-            help += "; " + server + " restored by hand";
-        } else {
-            rebuild(
-                    server,
-                    isProven ? finding.findValue("command").asText() : "quorate-client rebuild " + key + " --erase");
-            help += "; " + server + " rebuilt";
-        }
-        help += isProven ? " as advised" : " without proof";
+        rebuild(server, isProven ? finding.findValue("command").asText() : rebuildCommand(server));
+        help += "; " + server + " rebuilt " + (isProven ? "as advised" : "without proof");
     }
 
-    /** The server has no supervisor, so it stays down after the clone. */
+    private static String rebuildCommand(String server) {
+        return "quorate-client rebuild " + server + ".example.com:3306 --erase";
+    }
+
     private void rebuild(String server, String command) throws IOException, InterruptedException {
-        CompletableFuture<Commands.Outcome> outcome = CompletableFuture.supplyAsync(() -> onWorkstation(command));
-        while (!outcome.isDone()) {
-            Thread.sleep(200);
-            hosts.boot(server);
-        }
-        requireSuccess(outcome.join());
+        new ProductionPage(hosts).rebuild(server, command);
     }
 
     String status() {

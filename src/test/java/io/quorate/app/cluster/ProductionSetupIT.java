@@ -59,7 +59,7 @@ class ProductionSetupIT {
 
     @Test
     void thePageHasAtMostEightCommands() throws IOException {
-        List<String> statements = statements(ManualPage.read("docs/deployment.md"));
+        List<String> statements = statements(ServerDistribution.MYSQL_8_4);
 
         assertThat(statements.stream()
                         .filter(COPYING_OR_STARTING.asMatchPredicate().negate())
@@ -77,8 +77,11 @@ class ProductionSetupIT {
     @Test
     @Tag("long")
     void mariaDbDoesTheSameAndTheNodesCanBeMaintained() throws Exception {
-        followThePage(ServerDistribution.MARIADB_11_4);
+        List.of("sshd", "mariadb-backup").forEach(Distribution::assumeInstalled);
+        // The version of Debian's mariadb-backup.
+        followThePage(ServerDistribution.MARIADB_10_11);
         failOverAndRejoin();
+        rebuildTheFormerPrimary();
         renewCertificates();
         addANode();
         balanceOverTheNodes();
@@ -129,6 +132,17 @@ class ProductionSetupIT {
         }
         assertThat(writableServers()).hasSize(1).doesNotContain(hosts.server("db1"));
         page.client("ack-cluster-recoveries shop --reason test");
+        eventually(() -> page.client("status"));
+    }
+
+    private void rebuildTheFormerPrimary() throws Exception {
+        SandboxServer server = hosts.server("db1");
+        server.execute("SET SESSION sql_log_bin = 0", "DROP DATABASE before_failover");
+        page.client("stop-replica db1.example.com:3306");
+
+        page.rebuild("db1", "quorate-client rebuild db1.example.com:3306 --erase");
+
+        assertThat(server.queryOne("SHOW DATABASES LIKE 'before_failover'")).isPresent();
         eventually(() -> page.client("status"));
     }
 

@@ -13,6 +13,8 @@ public final class ProductionSoak {
 
     public enum Event {
         PRIMARY_CRASHES,
+        /** Its links to the replicas fail a moment earlier, so it returns with errant transactions. */
+        PRIMARY_CRASHES_WITH_UNSENT_COMMITS,
         PRIMARY_REBOOTS,
         REPLICA_CRASHES,
         /** The server hangs and the node dies. */
@@ -24,19 +26,17 @@ public final class ProductionSoak {
         REPLICAS_DISK_FILLS,
         PRIMARY_AND_REPLICA_CRASH,
         PRIMARY_CRASHES_DURING_A_BACKUP,
-        /** On MySQL only, because MariaDB needs a copy hook. */
         REPLICA_IS_REBUILT
     }
 
     private ProductionSoak() {}
 
     /** Each event occurs once before any event occurs again. */
-    public static List<Event> draw(int count, long seed, ServerDistribution distribution) {
+    public static List<Event> draw(int count, long seed) {
         Random random = new Random(seed);
         List<Event> events = new ArrayList<>();
         while (events.size() < count) {
             List<Event> series = new ArrayList<>(List.of(Event.values()));
-            series.removeIf(event -> event == Event.REPLICA_IS_REBUILT && distribution.isMariaDb());
             Collections.shuffle(series, random);
             events.addAll(series);
         }
