@@ -112,6 +112,19 @@ class FleetPageIT {
     }
 
     @Test
+    void showsWhatAClusterSurvives() {
+        WebUser user = new WebUser(browser);
+
+        open("#/cluster/db1%3A3306/readiness");
+        user.sees("[data-outcome=loses_commits]");
+        open("#/cluster/pay1%3A3306/readiness");
+        user.sees("tr:has([data-outcome=needs_operator]) pre", "quorate-client force-master-failover pay1:3306");
+
+        assertThat(browser.texts("[data-outcome=automatic]")).isEmpty();
+        assertNoConsoleMessages();
+    }
+
+    @Test
     void warnsWhenTwoClustersClaimOneAlias() {
         node.apply(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         node.apply(new ClusterChange.RegisterCluster("out1:3306", "c-2", "out1:3306", new TreeSet<>()));
