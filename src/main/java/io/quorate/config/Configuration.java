@@ -87,6 +87,14 @@ public final class Configuration implements Values {
         return (Map<String, Map<HookPoint, List<HookDefinition>>>) get(HookKeys.HOOK_SETS);
     }
 
+    /** @param hookSet a cluster's hook set; empty for the top-level hooks */
+    public boolean hasHooks(HookPoint point, String hookSet) {
+        return !hookSets()
+                .getOrDefault(hookSet, Map.of())
+                .getOrDefault(point, hooks(point))
+                .isEmpty();
+    }
+
     /** Whether a file sets this key or an alias of it, even to the default value. */
     public boolean isExplicitlySet(Key<?> key) {
         return locations.containsKey(key.name());

@@ -24,10 +24,15 @@ public record LosslessEnd(String binlogFile) {
     public boolean covers(GtidSet transactions, Instance returned) {
         return returned.gtid()
                 .binlogStart()
-                .filter(start -> fileNumber(start.file()) == fileNumber(binlogFile) + 1)
+                .filter(start -> isFollowedBy(start.file()))
                 .filter(start -> start.previousGtids().getClass() == transactions.getClass()
                         && start.previousGtids().contains(transactions))
                 .isPresent();
+    }
+
+    /** Whether the server's first start after its failure has begun this file. */
+    boolean isFollowedBy(String file) {
+        return !file.isEmpty() && fileNumber(file) == fileNumber(binlogFile) + 1;
     }
 
     private static long fileNumber(String file) {

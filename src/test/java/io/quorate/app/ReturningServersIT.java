@@ -16,7 +16,9 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.demo.sandbox.TopologyBuilder;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationGap;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -81,6 +83,39 @@ class ReturningServersIT {
             assertThat(wasAcknowledged.join()).isFalse();
             assertThat(List.of(cluster.originalPrimary, cluster.replica1, cluster.replica2))
                     .noneMatch(server -> ServerInspector.of(server).hasRow(-1));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4"})
+    void aLosslessPrimaryThatTruncatedAcknowledgedCommitsFetchesThemBack(ServerDistribution distribution) {
+        try (ThreeServerFixture cluster =
+                ThreeServerFixture.withLosslessDurability(distribution, TRUNCATE_AFTER_CRASH_OPTIONS)) {
+            SandboxServer formerPrimary = cluster.originalPrimary;
+            // InnoDB then keeps the record of its last commit in memory.
+            formerPrimary.execute("SET GLOBAL innodb_flush_log_at_timeout = 2700");
+            cluster.rows.write(formerPrimary, 20);
+            SandboxServer successor = cluster.failOver(formerPrimary);
+            cluster.rows.write(successor, 5);
+            cluster.fixture.operator().disableRecoveries();
+            formerPrimary.start();
+            String ownGtid = formerPrimary.queryOne("SELECT @@gtid_binlog_pos").orElseThrow();
+            assertThat(successor
+                            .queryOne("SELECT @@gtid_binlog_state")
+                            .orElseThrow()
+                            .split(","))
+                    .as("the crash recovery has cut a commit")
+                    .doesNotContain(ownGtid);
+
+            cluster.fixture.operator().command("enable-global-recoveries");
+
+            cluster.rows.awaitAllPresentOn(formerPrimary);
+            awaitThat("the former primary acknowledges")
+                    .until(() -> Acknowledgers.of(cluster.fixture.member(successor))
+                            .filter(record -> record.servers().contains(formerPrimary.key()))
+                            .isPresent());
+            assertThat(cluster.fixture.member(formerPrimary).annotations().tags())
+                    .doesNotContainKey(ReplicationGap.TAG);
         }
     }
 

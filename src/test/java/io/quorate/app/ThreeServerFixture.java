@@ -8,7 +8,9 @@ import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TopologyBuilder;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -42,6 +44,20 @@ final class ThreeServerFixture implements AutoCloseable {
     static ThreeServerFixture of(ServerDistribution distribution, UnaryOperator<TopologyBuilder> customizer) {
         return new ThreeServerFixture(FailoverFixture.start(
                 distribution, builder -> customizer.apply(builder).replicas(2), SETTINGS));
+    }
+
+    /** Quorate manages the semi-sync, and rejoins a former primary by itself. */
+    static ThreeServerFixture withLosslessDurability(ServerDistribution distribution, String... options) {
+        Map<String, Object> settings = new HashMap<>(SETTINGS);
+        settings.putAll(Map.of("Durability", "lossless", "AutomaticRejoin", "attach"));
+        ThreeServerFixture servers = new ThreeServerFixture(FailoverFixture.start(
+                distribution, builder -> builder.with(options).replicas(2), settings));
+        awaitThat("the guarantee is in force")
+                .until(() -> Acknowledgers.of(servers.fixture.member(servers.originalPrimary))
+                        .filter(Acknowledgers::isGuaranteed)
+                        .isPresent());
+        servers.fixture.awaitProbeRounds(3);
+        return servers;
     }
 
     /** Starts the servers with lossless semi-sync enabled and with the given additional server options. */

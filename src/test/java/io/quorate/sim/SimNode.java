@@ -9,6 +9,7 @@ import io.quorate.app.settings.PeerSettingsMapper;
 import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.PublishingKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.audit.Audit;
@@ -126,7 +127,7 @@ public final class SimNode {
                 List.of(environment.proxies().forNode(tasks)),
                 environment.largeFleetSize()));
         controlPlane.start();
-        this.services = newServices(recoveryServices, configuredPolicy);
+        this.services = newServices(recoveryServices, configuredPolicy, configuration);
         controlPlane.startJobs(services.ports().findings());
         log.onCurrentAndFutureLeadership(this::onLeadership);
         environment
@@ -146,7 +147,8 @@ public final class SimNode {
         tasks.every(IsolationGuard.TICK_INTERVAL, guard::tick);
     }
 
-    private Services newServices(RecoveryServices recoveryServices, ConfiguredPolicy policy) {
+    private Services newServices(
+            RecoveryServices recoveryServices, ConfiguredPolicy policy, Configuration configuration) {
         NoServers noServers = new NoServers();
         Ports ports = new Ports(
                 readModel,
@@ -159,7 +161,7 @@ public final class SimNode {
                 Optional.empty(),
                 recoveryServices.audit());
         return new Services(
-                ports.withFindings(new LiveFindings(ports, () -> FindingSettings.DEFAULTS)),
+                ports.withFindings(new LiveFindings(ports, () -> findingSettings(configuration))),
                 new Services.Options(
                         InstanceKey.DEFAULT_PORT,
                         Duration.ZERO,
@@ -286,5 +288,15 @@ public final class SimNode {
     void crash() {
         tasks.crash();
         gateways.closeAll();
+    }
+
+    private static FindingSettings findingSettings(Configuration configuration) {
+        FindingSettings defaults = FindingSettings.DEFAULTS;
+        return new FindingSettings(
+                defaults.thresholds(),
+                defaults.isExcludedFromProblems(),
+                defaults.topologyUser(),
+                defaults.hasWriteProbe(),
+                hookSet -> configuration.hasHooks(HookPoint.COPY, hookSet));
     }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class UnattendedRecoveryTest {
 
     /** Each argument is the data center of one server, from db1 on. */
-    private static void run(Flavor flavor, List<String> dataCenters, Consumer<RoleChangeScript> steps) {
+    static void run(Flavor flavor, List<String> dataCenters, Consumer<RoleChangeScript> steps) {
         run(flavor, dataCenters, sim -> {}, steps);
     }
 
@@ -61,11 +61,11 @@ class UnattendedRecoveryTest {
         });
     }
 
-    private static Stream<String> acknowledgers(Simulation sim, String primary) {
+    static Stream<String> acknowledgers(Simulation sim, String primary) {
         return LosslessChecks.recordOf(sim, sim.key(primary)).servers().stream().map(InstanceKey::host);
     }
 
-    private static Stream<Finding> findings(Simulation sim, String host) {
+    static Stream<Finding> findings(Simulation sim, String host) {
         return sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster(host)).stream();
     }
 
@@ -230,12 +230,7 @@ class UnattendedRecoveryTest {
     void onlyCommitsThatWaitedAtTheCrashAreCalledUnacknowledged(Flavor flavor, Restart restart, boolean isProven) {
         run(flavor, List.of("", "", ""), script -> {
             Simulation sim = script.sim();
-            sim.network().cut("db1", "db2");
-            sim.network().cut("db1", "db3");
-            Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
-            sim.sleep(Duration.ofMillis(10));
-            sim.faults().kill("db1");
-            script.awaitCluster("db2", "db3");
+            Write waiting = failOverDuringACommit(script);
             sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
 
             sim.faults().restart("db1", /* isWritable= */ restart != Restart.ONCE, 0);
@@ -253,6 +248,37 @@ class UnattendedRecoveryTest {
             assertThat(findings(sim, "db2").anyMatch(finding -> finding.is(FindingCode.UNACKNOWLEDGED_TRANSACTIONS)))
                     .isEqualTo(isProven);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false, true", "MARIADB, true, true", "MARIADB, false, false"})
+    void aRebuildIsAdvisedWhereItCanRun(Flavor flavor, boolean hasCopyHook, boolean isAdvised) {
+        Consumer<Simulation> settings = hasCopyHook ? SimCopyHook::installTrusting : sim -> {};
+        run(flavor, List.of("", "", ""), settings, script -> {
+            Simulation sim = script.sim();
+            failOverDuringACommit(script);
+
+            sim.faults().restart("db1", /* isWritable= */ false, 0);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(findings(sim, "db2").filter(finding -> finding.is(FindingCode.ERRANT_TRANSACTIONS)))
+                    .singleElement()
+                    .satisfies(finding -> assertThat(finding.action().command())
+                            .isEqualTo(Optional.of("quorate-client rebuild db1:3306 --erase")
+                                    .filter(command -> isAdvised)));
+        });
+    }
+
+    /** Returns the commit, which no replica has received. */
+    private static Write failOverDuringACommit(RoleChangeScript script) {
+        Simulation sim = script.sim();
+        sim.network().cut("db1", "db2");
+        sim.network().cut("db1", "db3");
+        Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
+        sim.sleep(Duration.ofMillis(10));
+        sim.faults().kill("db1");
+        script.awaitCluster("db2", "db3");
+        return waiting;
     }
 
     enum Restart {
@@ -322,23 +348,6 @@ class UnattendedRecoveryTest {
 
             sim.faults().restart("db1", /* isWritable= */ false, 0);
             script.awaitCluster("db1", "db2", "db3");
-        });
-    }
-
-    @Test
-    void aFormerPrimaryThatHasCutItsBinaryLogIsNotAdvisedToRepeatARefusedRejoin() {
-        run(Flavor.MARIADB, List.of("", "", ""), script -> {
-            Simulation sim = script.sim();
-            script.commit("db1");
-            sim.faults().kill("db1");
-            script.awaitCluster("db2", "db3");
-
-            sim.faults().restart("db1", /* isWritable= */ false, 1);
-            sim.sleep(SEVERAL_PROBES);
-
-            assertThat(findings(sim, "db2").filter(finding -> finding.is(FindingCode.SERVER_LEFT_BEHIND)))
-                    .singleElement()
-                    .satisfies(finding -> assertThat(finding.action().command()).isEmpty());
         });
     }
 

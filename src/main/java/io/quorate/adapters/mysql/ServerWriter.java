@@ -6,6 +6,7 @@ import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ public interface ServerWriter extends ServerGateway {
 
     /** Starts both threads of the channel. The SQL thread stops at these coordinates of the source's binary log. */
     void startUntil(String channel, BinlogCoordinates until) throws ServerException;
+
+    /** Starts both threads of a MariaDB channel. The source sends nothing after this GTID position. */
+    void startUntilGtids(String channel, GtidSet until) throws ServerException;
 
     /** Stops the given threads of the channel. Stopping a stopped thread is not an error. */
     void stopReplication(String channel, ReplicationThreads threads) throws ServerException;

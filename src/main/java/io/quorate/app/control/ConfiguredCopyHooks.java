@@ -2,7 +2,6 @@ package io.quorate.app.control;
 
 import io.quorate.adapters.hooks.DataCopy;
 import io.quorate.adapters.hooks.HookOutcome;
-import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.control.act.operations.plan.provision.ErasePermit;
@@ -12,7 +11,6 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +23,7 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
 
     @Override
     public boolean areConfigured(Provisioning operation) {
-        Configuration current = configuration.current();
-        return !current.hookSets()
-                .getOrDefault(hookSet(operation), Map.of())
-                .getOrDefault(HookPoint.COPY, current.hooks(HookPoint.COPY))
-                .isEmpty();
+        return configuration.current().hasHooks(HookPoint.COPY, hookSet(operation));
     }
 
     @Override

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.control.act.operations.plan.OperationPolicy;
@@ -48,6 +49,7 @@ final class FindingsSetup {
                 OperationPolicy.thresholds(configuration),
                 key -> ignoredHosts.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString())),
                 configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER),
-                configuration.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0);
+                configuration.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0,
+                hookSet -> configuration.hasHooks(HookPoint.COPY, hookSet));
     }
 }

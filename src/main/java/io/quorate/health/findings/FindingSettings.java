@@ -10,13 +10,15 @@ import java.util.function.Predicate;
  * @param isExcludedFromProblems whether {@code ProblemIgnoreHostnameFilters} matches a server
  * @param topologyUser {@code MySQLTopologyUser}, for the suggested {@code GRANT} statement
  * @param hasWriteProbe whether {@code WriteProbeSeconds} is set
+ * @param hasCopyHooks whether a cluster with this hook set has {@code CopyProcesses}
  */
 public record FindingSettings(
         Thresholds thresholds,
         Predicate<InstanceKey> isExcludedFromProblems,
         String topologyUser,
-        boolean hasWriteProbe) {
+        boolean hasWriteProbe,
+        Predicate<String> hasCopyHooks) {
 
-    public static final FindingSettings DEFAULTS =
-            new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate", /* hasWriteProbe= */ false);
+    public static final FindingSettings DEFAULTS = new FindingSettings(
+            Thresholds.DEFAULTS, key -> false, "quorate", /* hasWriteProbe= */ false, hookSet -> false);
 }

@@ -1,6 +1,7 @@
 package io.quorate.health.findings;
 
 import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.model.CutBinaryLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -122,12 +123,13 @@ final class LeftBehindRules {
                                 + describeReturn(facts, server)));
     }
 
-    /** Present if a rejoin would be refused, as after MariaDB has cut its binary log in a crash recovery. */
+    /** Present if a rejoin would be refused, as after a restore from an older backup. */
     private static Optional<FindingAction> newServerId(ClusterFacts facts, Member member) {
         return facts.topology()
                 .primary()
                 .flatMap(Member::instance)
                 .flatMap(primary -> primary.gtid().executed())
+                .filter(held -> CutBinaryLog.transactionsToFetch(member, held).isEmpty())
                 .flatMap(held -> member.instance().flatMap(server -> ReplicationGaps.ofOwnServerId(server, held)))
                 .map(
                         gap -> Actions.showServer(

@@ -34,9 +34,11 @@ final class UnacknowledgedTransactions {
                         .isEmpty()) {
             return List.of();
         }
+        String hookSet = facts.cluster().settings().getOrDefault("hookSet", "");
         FindingAction rebuild = returned.version().hasClonePlugin()
+                        || facts.settings().hasCopyHooks().test(hookSet)
                 ? Actions.rebuild(member.key())
-                : Actions.showServer("Restore the server from a backup, or rebuild it with a CopyProcesses hook.");
+                : Actions.showServer("Restore the server from a backup, or set CopyProcesses and rebuild it.");
         return List.of(
                 facts.finding(
                         FindingCode.ERRANT_TRANSACTIONS,

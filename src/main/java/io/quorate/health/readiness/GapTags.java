@@ -1,6 +1,7 @@
 package io.quorate.health.readiness;
 
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.model.CutBinaryLog;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -60,6 +61,11 @@ final class GapTags {
                     continue;
                 }
                 Instance server = member.instance().orElseThrow();
+                if (awaitsOwnTransactions(member, topology)) {
+                    // The server has skipped nothing yet, and its rejoin fetches what it lacks.
+                    nextProbesWithoutSource.put(member.key(), server);
+                    continue;
+                }
                 Optional<ReplicationGap> skippedGap = gapSkippedAtReplicationStart(member, server, topology);
                 if (!server.isReplica() && server.version().isMariaDb()) {
                     nextProbesWithoutSource.put(member.key(), server);
@@ -82,6 +88,14 @@ final class GapTags {
         probesWithoutSource = nextProbesWithoutSource;
         probesWithOwnGap = nextProbesWithOwnGap;
         return tagChanges;
+    }
+
+    private static boolean awaitsOwnTransactions(Member member, Topology topology) {
+        return topology.sourceOf(member.key())
+                .flatMap(Member::instance)
+                .flatMap(source -> source.gtid().executed())
+                .flatMap(held -> CutBinaryLog.transactionsToFetch(member, held))
+                .isPresent();
     }
 
     private static <T> void carryOver(

@@ -371,7 +371,7 @@ class ClusterFindingsTest {
 
     @Test
     void missingPrivilegesComeWithAGrantStatement() {
-        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil", false);
+        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key -> false, "o'neil", false, hookSet -> false);
         fleet.observe("db1\n+ db2 lacks=RELOAD\n+ db3 lacks=SYSTEM_USER");
 
         assertThat(codes()).containsExactly("missing_privileges");
@@ -380,7 +380,8 @@ class ClusterFindingsTest {
 
     @Test
     void aServerThatIsExcludedFromProblemsIsOnlyInfo() {
-        fleet.settings = new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate", false);
+        fleet.settings =
+                new FindingSettings(Thresholds.DEFAULTS, key("db3")::equals, "quorate", false, hookSet -> false);
         fleet.observe("db1\n+ db2\n+ db3 stopped");
 
         assertThat(finding("replication_stopped").severity()).isEqualTo(FindingSeverity.INFO);

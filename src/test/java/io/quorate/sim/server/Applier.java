@@ -114,7 +114,11 @@ final class Applier {
         TransactionId id = transaction.id();
         Gtids loggedGtids = server.storage.binlog.loggedGtids;
         Write write = transaction.write();
-        if (id.serverId() == server.serverId
+        boolean acceptsOwn = server.isMariaDb()
+                && server.isGtidStrict
+                && channel.receiver.isSemiSyncEnabled
+                && id.sequence() > loggedGtids.highestSequence();
+        if ((id.serverId() == server.serverId && !acceptsOwn)
                 || skipsNextTransaction
                 || (!server.isMariaDb() && loggedGtids.contains(id))) {
             skipsNextTransaction = false;

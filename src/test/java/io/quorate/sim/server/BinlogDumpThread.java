@@ -90,6 +90,11 @@ final class BinlogDumpThread {
                 replica.channel.append(entry);
                 sentUpTo = nextEntryIndex;
             }
+            if (entry.transaction().id().equals(replica.channel.receiver.lastWanted)) {
+                replica.channel.applier.wake();
+                replica.channel.receiver.stop(() -> {});
+                return;
+            }
         }
         replica.channel.receiver.onEventsReceived(binlog.endCoordinates());
         if (isSemiSync && sentUpTo > 0) {

@@ -46,6 +46,10 @@ final class Receiver {
     long errorAt;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
+
+    /** With {@code UNTIL MASTER_GTID_POS}, the transaction after which the thread stops. */
+    @Nullable
+    TransactionId lastWanted;
     /** Whether the thread has connected to its current source since the server started. */
     boolean hasConnected;
 
@@ -81,6 +85,7 @@ final class Receiver {
             error = ReplicationError.NONE;
             failedAttempts = 0;
             isReconnecting = false;
+            lastWanted = null;
             isSemiSyncActive = isSemiSyncEnabled;
             connect();
         }

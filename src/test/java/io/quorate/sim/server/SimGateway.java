@@ -22,6 +22,7 @@ import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -137,6 +138,20 @@ public final class SimGateway implements ServerWriter {
     @Override
     public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
         return connection.read(server -> Optional.of(server.storage.binlog.endCoordinates()));
+    }
+
+    @Override
+    public void startUntilGtids(String channel, GtidSet until) throws ServerException {
+        connection.requireDefaultChannel(channel);
+        TransactionId last =
+                TransactionId.of(((MariaDbGtidSet) until).lastGtids().get(0));
+        connection.changeChannel(Statement.Kind.START_REPLICATION, "START REPLICA UNTIL " + until, server -> {
+            boolean wasStopped = server.channel.receiver.isStopped();
+            server.channel.start(ReplicationThreads.BOTH, null);
+            if (wasStopped) {
+                server.channel.receiver.lastWanted = last;
+            }
+        });
     }
 
     @Override

@@ -58,6 +58,9 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     /** Starts both threads; the SQL thread stops at these coordinates of the source's binary log. */
     String startUntil(String channel, BinlogCoordinates until);
 
+    /** Starts both threads, which stop after these transactions. */
+    String startUntilGtids(String channel, GtidSet until);
+
     String resetReplicaAll(String channel);
 
     String changeSource(String channel, SourceChange change);

@@ -54,6 +54,11 @@ public record MariaDbDialect() implements Dialect {
     }
 
     @Override
+    public String startUntilGtids(String channel, GtidSet until) {
+        return "START SLAVE " + SqlText.quote(channel) + " UNTIL MASTER_GTID_POS = " + SqlText.quote(until.toLine());
+    }
+
+    @Override
     public String startUntil(String channel, BinlogCoordinates until) {
         return "START SLAVE " + SqlText.quote(channel) + " UNTIL MASTER_LOG_FILE = " + SqlText.quote(until.file())
                 + ", MASTER_LOG_POS = " + until.position();

@@ -82,6 +82,11 @@ public record MySqlDialect(
     }
 
     @Override
+    public String startUntilGtids(String channel, GtidSet until) {
+        throw new UnsupportedOperationException("only MariaDB's source stops sending at a GTID position");
+    }
+
+    @Override
     public String startUntil(String channel, BinlogCoordinates until) {
         String prefix = usesSourceKeyword ? "SOURCE_" : "MASTER_";
         return "START " + replicaKeyword() + " UNTIL " + prefix + "LOG_FILE = " + SqlText.quote(until.file()) + ", "

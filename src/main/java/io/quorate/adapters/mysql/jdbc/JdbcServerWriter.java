@@ -14,6 +14,7 @@ import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,11 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     @Override
     public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
         call(callTimeout, connection -> commands.startUntil(connection, channel, until));
+    }
+
+    @Override
+    public void startUntilGtids(String channel, GtidSet until) throws ServerException {
+        call(callTimeout, connection -> commands.startUntilGtids(connection, channel, until));
     }
 
     @Override

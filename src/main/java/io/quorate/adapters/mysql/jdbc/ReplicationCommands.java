@@ -226,6 +226,11 @@ public final class ReplicationCommands {
         return true;
     }
 
+    boolean startUntilGtids(Session session, String channel, GtidSet until) throws SQLException {
+        run(session, dialect -> dialect.startUntilGtids(channel, until));
+        return true;
+    }
+
     /** A named channel that does not exist counts as stopped, as the default channel does. */
     boolean stop(Session session, String channel, ReplicationThreads threads) throws SQLException {
         if (threads != ReplicationThreads.SQL) {

@@ -15,6 +15,7 @@ import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,10 @@ public final class Statements {
 
     public String startUntil(String channel, BinlogCoordinates until) {
         return dialect.startUntil(channel, until);
+    }
+
+    public String startUntilGtids(String channel, GtidSet until) {
+        return dialect.startUntilGtids(channel, until);
     }
 
     public String changeSource(String channel, SourceChange change) {

@@ -474,6 +474,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
+    public Call startUntilGtids(ChannelStep.StartUntilGtids step) {
+        return () -> {
+            connection.startUntilGtids(step.channel(), step.until());
+            return Optional.empty();
+        };
+    }
+
+    @Override
     public Call compareWithSource(ChannelStep.CompareWithSource step) {
         return () -> new AttachedReplicaCheck(connection, connections.to(step.source()), tasks).run(step);
     }

@@ -89,6 +89,11 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
+    public List<String> startUntilGtids(ChannelStep.StartUntilGtids step) {
+        return List.of(sql.startUntilGtids(step.channel(), step.until()));
+    }
+
+    @Override
     public List<String> runUntil(Step.RunUntil step) {
         return List.of(withPlaceholder(sql.startUntil(step.channel(), coordinates(step.until()))));
     }

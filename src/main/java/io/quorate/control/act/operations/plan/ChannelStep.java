@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 
 /** A step that adjusts or checks a replication channel without changing its source. */
@@ -64,6 +65,19 @@ public sealed interface ChannelStep extends Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.renewAccount(this);
+        }
+    }
+
+    /** Starts a stopped MariaDB channel, which receives nothing after these transactions. */
+    record StartUntilGtids(InstanceKey key, String channel, GtidSet until) implements ChannelStep {
+        @Override
+        public String describe() {
+            return "replicate up to " + until.toLine();
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.startUntilGtids(this);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.run;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.ServerConnections;
+import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
@@ -46,7 +47,8 @@ final class DataChecks {
                 refusal = step instanceof CloneStep.CloneInstance ? checkEngines(copy.donor()) : Optional.empty();
             } else if (step instanceof Step.ChangeSource change
                     && change.position().isEmpty()) {
-                refusal = checkSameServerId(change, donors.getOrDefault(step.key(), step.key()));
+                refusal = checkSameServerId(
+                        change, donors.getOrDefault(step.key(), step.key()), fetchesOwnTransactions(plan, step.key()));
             }
             if (refusal.isPresent()) {
                 return refusal;
@@ -55,13 +57,31 @@ final class DataChecks {
         return Optional.empty();
     }
 
+    private static boolean fetchesOwnTransactions(Plan plan, InstanceKey server) {
+        return plan.steps().stream()
+                .anyMatch(step -> step instanceof ChannelStep.StartUntilGtids
+                        && step.key().equals(server));
+    }
+
+    /** Whether the server's current binary log file provably has no transaction. */
+    private boolean isBinaryLogUnused(InstanceKey key) throws ServerException {
+        Instance server = instance(key).orElseThrow();
+        return connections
+                .to(key)
+                .binaryLogs()
+                .previousGtids(server.binaryLog().coordinates().file())
+                .flatMap(previous -> server.gtid().executed().filter(previous::contains))
+                .isPresent();
+    }
+
     /**
      * Refuses if the replica would skip transactions that carry its own {@code server_id}.
      *
      * @param dataOrigin the server whose data the replica will have when it connects: the clone donor if the plan
      *     clones, otherwise the replica itself
      */
-    private Optional<Refusal> checkSameServerId(Step.ChangeSource change, InstanceKey dataOrigin) {
+    private Optional<Refusal> checkSameServerId(
+            Step.ChangeSource change, InstanceKey dataOrigin, boolean fetchesOwnTransactions) {
         Optional<Instance> replica = instance(change.key());
         Optional<Instance> source = instance(change.source());
         Optional<GtidSet> replicaExecuted =
@@ -70,6 +90,9 @@ final class DataChecks {
             return Optional.empty();
         }
         try {
+            if (fetchesOwnTransactions && isBinaryLogUnused(change.key())) {
+                return Optional.empty();
+            }
             return new SameServerIdCheck(topology, key -> connections.to(key).binaryLogs(), tasks)
                     .refusal(replica.get(), replicaExecuted.get(), source.get());
         } catch (ServerException e) {

@@ -179,6 +179,11 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
+        public void startUntilGtids(String channel, GtidSet until) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void startUntil(String channel, BinlogCoordinates endCoordinates) throws ServerException {
             server.beginCall("startUntil " + endCoordinates);
             server.setThreadsRunning(/* affectsIoThread= */ true, /* affectsSqlThread= */ false, /* running= */ true);

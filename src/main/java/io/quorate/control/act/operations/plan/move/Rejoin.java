@@ -20,6 +20,7 @@ import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.CutBinaryLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -28,6 +29,7 @@ import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -227,7 +229,19 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             // With source-side semi-sync enabled, the applier would wait for acknowledgements that no replica sends.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
-        if (planContext.member(below).flatMap(Acknowledgers::of).isPresent()) {
+        Step changeSource = Step.ChangeSource.byGtid(server, channel, below, pair.positioning());
+        Optional<GtidSet> lostTransactions = isCloned ? Optional.empty() : ownTransactionsToFetch(pair, planContext);
+        if (lostTransactions.isPresent()) {
+            // These precede every commit of the successor, so the server acknowledges none of those meanwhile.
+            steps.add(changeSource);
+            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
+            steps.add(new ChannelStep.StartUntilGtids(server, channel, lostTransactions.get()));
+            steps.add(new Step.AwaitExecuted(
+                    server, lostTransactions.get(), planContext.policy().replicaTimeout()));
+            steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
+        }
+        if (lostTransactions.isPresent()
+                || planContext.member(below).flatMap(Acknowledgers::of).isPresent()) {
             // A replica must be recorded before it acknowledges, or a failover could overlook it. The reconciler does
             // both.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
@@ -236,7 +250,9 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             // applies.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
         }
-        steps.add(Step.ChangeSource.byGtid(server, channel, below, pair.positioning()));
+        if (lostTransactions.isEmpty()) {
+            steps.add(changeSource);
+        }
         steps.add(new Step.StartReplication(server, channel, Step.Threads.BOTH));
         steps.add(Step.AwaitReplicating.withSettleTime(
                 server, channel, planContext.policy().replicaTimeout()));
@@ -258,6 +274,14 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                     ServerSteps.of(server, FailurePolicy.REPORT_ONLY, new SettingStep.SetOfflineMode(server, false))));
         }
         return stages;
+    }
+
+    private Optional<GtidSet> ownTransactionsToFetch(RejoinServers pair, PlanContext planContext) {
+        return pair.successor()
+                .gtid()
+                .executed()
+                .flatMap(held ->
+                        planContext.member(server).flatMap(member -> CutBinaryLog.transactionsToFetch(member, held)));
     }
 
     /**
