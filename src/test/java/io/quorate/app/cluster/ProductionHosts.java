@@ -132,7 +132,7 @@ final class ProductionHosts implements AutoCloseable {
     /** Also lets the host's own programs reach, stop and start its MariaDB server. */
     private void startSshServer(String name) throws IOException {
         PrivateRoot root = host(name).root();
-        root.shareDirectory(server(name).dataFolder().getParent(), "root");
+        root.shareDirectory(Objects.requireNonNull(server(name).dataFolder().getParent()), "root");
         if (diskMegabytes > 0) {
             root.shareDirectory(disk(name).folder(), "root");
         }

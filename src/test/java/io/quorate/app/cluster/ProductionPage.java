@@ -57,10 +57,8 @@ record ProductionPage(ProductionHosts hosts) {
         return run(LOGIN + "quorate-client " + arguments, 0);
     }
 
-    /** Runs a command that rebuilds the server, and requires its success. */
-    void rebuild(String server, String command) throws IOException, InterruptedException {
-        Commands.Outcome outcome = hosts.runRebuild(server, "cd /tmp && " + LOGIN + command);
-        assertThat(outcome.status()).as(outcome.output()).isZero();
+    Commands.Outcome rebuild(String server, String command) throws IOException, InterruptedException {
+        return hosts.runRebuild(server, "cd /tmp && " + LOGIN + command);
     }
 
     String run(String script, int expectedStatus) throws IOException, InterruptedException {

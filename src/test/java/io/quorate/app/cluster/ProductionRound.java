@@ -35,6 +35,7 @@ final class ProductionRound {
 
     private static final Duration RETURN_LIMIT = Duration.ofMinutes(3);
     private static final int CLIENTS = 8;
+    private static final String DISCARD_OPTION = " --discard-errant";
 
     private final ProductionHosts hosts;
     private final Random random;
@@ -131,7 +132,7 @@ final class ProductionRound {
             }
             case REPLICA_IS_REBUILT -> {
                 requireSuccess(client("stop-replica " + replica + ".example.com:3306"));
-                rebuild(replica, rebuildCommand(replica));
+                requireSuccess(rebuild(replica, rebuildCommand(replica)));
             }
         }
         return awaitWrites(load);
@@ -261,16 +262,23 @@ final class ProductionRound {
                 .filter(name -> finding.path("message").asText().contains(name + ".example.com"))
                 .findFirst()
                 .orElseThrow();
-        rebuild(server, isProven ? finding.findValue("command").asText() : rebuildCommand(server));
         help += "; " + server + " rebuilt " + (isProven ? "as advised" : "without proof");
+        Commands.Outcome outcome =
+                rebuild(server, isProven ? finding.findValue("command").asText() : rebuildCommand(server));
+        if (!isProven && outcome.status() != 0 && outcome.output().contains(DISCARD_OPTION)) {
+            // On a full disk, MariaDB assigns GTIDs to transactions that it then fails to log.
+            outcome = rebuild(server, rebuildCommand(server) + DISCARD_OPTION);
+            help += ", with" + DISCARD_OPTION;
+        }
+        requireSuccess(outcome);
     }
 
     private static String rebuildCommand(String server) {
         return "quorate-client rebuild " + server + ".example.com:3306 --erase";
     }
 
-    private void rebuild(String server, String command) throws IOException, InterruptedException {
-        new ProductionPage(hosts).rebuild(server, command);
+    private Commands.Outcome rebuild(String server, String command) throws IOException, InterruptedException {
+        return new ProductionPage(hosts).rebuild(server, command);
     }
 
     String status() {

@@ -140,8 +140,9 @@ class ProductionSetupIT {
         server.execute("SET SESSION sql_log_bin = 0", "DROP DATABASE before_failover");
         page.client("stop-replica db1.example.com:3306");
 
-        page.rebuild("db1", "quorate-client rebuild db1.example.com:3306 --erase");
+        Commands.Outcome outcome = page.rebuild("db1", "quorate-client rebuild db1.example.com:3306 --erase");
 
+        assertThat(outcome.status()).as(outcome.output()).isZero();
         assertThat(server.queryOne("SHOW DATABASES LIKE 'before_failover'")).isPresent();
         eventually(() -> page.client("status"));
     }

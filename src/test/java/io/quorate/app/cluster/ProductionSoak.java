@@ -63,7 +63,7 @@ public final class ProductionSoak {
                 Event event = events.get(done);
                 ProductionRound round = new ProductionRound(hosts, random);
                 try {
-                    report.accept("%4d  %-32s %s".formatted(done + 1, event, round.run(event)));
+                    report.accept("%4d  %-36s %s".formatted(done + 1, event, round.run(event)));
                 } catch (AssertionError | RuntimeException e) {
                     report.accept("FAILED round %d, %s: %s%n%s%nThe logs are in %s"
                             .formatted(done + 1, event, e, round.status(), folder));
