@@ -159,6 +159,19 @@ public final class LostTransactions {
     }
 
     /**
+     * Returns the transactions that a primary has lost, and that a replica had read from an earlier binary log file than the
+     * primary's first. After a power cut, such a replica shows a connection until {@code replica_net_timeout} expires.
+     */
+    public static Optional<GtidSet> lostBehindDeadConnection(Instance primary, ReplicationChannel channel) {
+        return channel.retrievedGtids()
+                // With several domains, a new connection can also begin in an earlier file.
+                .filter(received -> received.fold(
+                        mysql -> true, mariaDb -> mariaDb.domainIds().size() == 1))
+                .filter(received -> channel.ioThread().isRunning() && isBeforeStart(channel.readCoordinates(), primary))
+                .flatMap(received -> missingAtStart(primary, received));
+    }
+
+    /**
      * Whether a primary has restarted during its failover without transactions of a candidate that has no source. Its GTIDs
      * may hide that by now.
      */

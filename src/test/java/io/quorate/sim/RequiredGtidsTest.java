@@ -11,6 +11,7 @@ import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ReplicationGap;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -254,6 +255,25 @@ class RequiredGtidsTest {
                     .isFalse();
             assertThat(sim.cluster("db1").diagnoses())
                     .anyMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 0", "MYSQL, 1", "MARIADB, 0", "MARIADB, 1"})
+    void aLossIsNoticedAlthoughTheReplicaKeepsItsDeadConnection(Flavor flavor, int lostCommits) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            Write write = script.commit("db1");
+            sim.await("the row on db2", () -> sim.server("db2").hasRowOf(write));
+
+            sim.faults().beginOutage("db1", Faults.Outage.POWER_OFF);
+            sim.faults().restart("db1", /* isWritable= */ true, lostCommits);
+            script.commit("db1");
+            sim.sleep(Duration.ofMinutes(2));
+
+            assertThat(sim.tags("db2").containsKey(ReplicationGap.TAG)).isEqualTo(lostCommits > 0);
         });
     }
 }

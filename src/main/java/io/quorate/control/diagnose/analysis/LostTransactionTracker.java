@@ -62,6 +62,9 @@ record LostTransactionTracker(
         for (Member replica : topology.members()) {
             InstanceKey key = replica.key();
             AffectedReplica known = affectedReplicas.getOrDefault(key, belowReadOnlyPrimaries.get(key));
+            if (known == null) {
+                known = detectLossBehindDeadConnection(replica, topology).orElse(null);
+            }
             Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
             if (receivedTransactions.isPresent() || survivedRestarts.containsKey(key) || !replica.isReplicating()) {
                 survivedRestart(replica, receivedTransactions, topology).ifPresent(start -> survived.put(key, start));
@@ -173,6 +176,23 @@ record LostTransactionTracker(
                 .flatMap(server -> snapshot.lostBy(server, probedAt.orElseThrow()))
                 .map(lostGtids -> new AffectedReplica(
                         snapshot.source(), lostGtids, probedAt.orElseThrow(), Optional.empty(), false));
+    }
+
+    private static Optional<AffectedReplica> detectLossBehindDeadConnection(Member replica, Topology topology) {
+        Member source = topology.sourceOf(replica.key()).orElse(null);
+        Instance primary = source == null ? null : source.instance().orElse(null);
+        if (source == null
+                || primary == null
+                || primary.uptime().compareTo(RESTART_MEMORY) > 0
+                || !source.isLastCheckValid()
+                || !replica.isLastCheckValid()) {
+            return Optional.empty();
+        }
+        Instant probedAt = source.observation().lastChecked().orElseThrow();
+        return replica.channel()
+                .flatMap(channel -> LostTransactions.lostBehindDeadConnection(primary, channel))
+                .map(lost ->
+                        new AffectedReplica(source.key(), lost, probedAt, Optional.empty(), /* hasDiverged= */ false));
     }
 
     /** Covers the replicas that have no connection to the primary to lose: stopped and indirect ones. */
