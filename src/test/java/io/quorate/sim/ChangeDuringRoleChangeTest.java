@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -338,6 +339,25 @@ class ChangeDuringRoleChangeTest {
             assertThat(recovery.successor()).contains(sim.key("db2"));
             assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
             assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, SQL", "MYSQL, IO", "MARIADB, SQL", "MARIADB, IO"})
+    void aThreadThatIsStartedDuringATakeoversHookKeepsRunning(Flavor flavor, ReplicationThreads stopped) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ofMillis(5), values -> {
+                sim.faults().startReplica("db3");
+                return true;
+            });
+            script.start();
+            sim.faults().stopReplica("db3", stopped);
+
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+
+            script.awaitCluster("db2", "db1", "db3");
         });
     }
 }

@@ -75,15 +75,13 @@ final class SiblingMoves {
                         });
     }
 
-    /** If an operator starts a stopped replica during the hooks, its move then fails instead of stopping it again. */
-    private Plan withoutNeedlessStop(Member sibling, Plan move) {
-        boolean isStopped = sibling.channel()
-                .filter(channel -> channel.usesGtid()
-                        && ServerIntent.Threads.startedIn(channel).equals(ServerIntent.Threads.NONE))
-                .isPresent();
-        if (!isStopped) {
+    /** If an operator starts a stopped thread during the hooks, the move then fails instead of stopping it again. */
+    private static Plan withoutNeedlessStop(Member sibling, Plan move) {
+        ReplicationChannel channel = sibling.channel().orElse(null);
+        if (channel == null || !channel.usesGtid() || areBothThreadsStarted(channel)) {
             return move;
         }
+        ServerIntent.Threads started = ServerIntent.Threads.startedIn(channel);
         return new Plan(
                 move.stages().stream()
                         .map(stage -> new Stage(
@@ -92,18 +90,33 @@ final class SiblingMoves {
                                         .map(steps -> new ServerSteps(
                                                 steps.key(),
                                                 steps.failurePolicy(),
-                                                withoutStops(steps.steps()),
-                                                withoutStops(steps.rollback())))
+                                                stoppingOnly(started, steps.steps()),
+                                                stoppingOnly(started, steps.rollback())))
                                         .toList(),
                                 stage.maxConcurrency()))
                         .toList(),
                 move.finallySteps());
     }
 
-    private static List<Step> withoutStops(List<Step> steps) {
-        return steps.stream()
-                .filter(step -> !(step instanceof Step.StopReplication))
-                .toList();
+    private static List<Step> stoppingOnly(ServerIntent.Threads started, List<Step> steps) {
+        List<Step> result = new ArrayList<>();
+        for (Step step : steps) {
+            if (!(step instanceof Step.StopReplication stop)) {
+                result.add(step);
+            } else if (started.io() || started.sql()) {
+                Step.Threads thread = started.io() ? Step.Threads.IO : Step.Threads.SQL;
+                result.add(new Step.StopReplication(stop.key(), stop.channel(), thread, stop.timeout()));
+            }
+        }
+        return result;
+    }
+
+    /** Before the switch, the rollback of its failed move would fail too, and leave the running thread stopped. */
+    private static boolean runsOneThread(Member sibling) {
+        return sibling.channel()
+                .map(ServerIntent.Threads::startedIn)
+                .filter(started -> started.io() != started.sql())
+                .isPresent();
     }
 
     private void addMove(Member sibling, Plan plan) {
@@ -118,7 +131,10 @@ final class SiblingMoves {
                         .flatMap(assigned -> assigned.replicaStep(replica)));
         boolean movesAfterSwitch = isByGtid
                 && changesOnlySibling
-                && (isNeededForSemiSync(sibling) || roleChange.isPresent() || isErrant(sibling));
+                && (isNeededForSemiSync(sibling)
+                        || roleChange.isPresent()
+                        || isErrant(sibling)
+                        || runsOneThread(sibling));
         if (movesAfterSwitch) {
             withFirstStep(roleChange, stepsPerServer).forEach(steps -> stepsAfterSwitch.add(afterSwitch(steps)));
         } else if (isByGtid && changesOnlySibling) {
@@ -246,7 +262,7 @@ final class SiblingMoves {
                 : stage(
                         (stepsAfterSwitch.stream()
                                                 .flatMap(steps -> planContext.member(steps.key()).stream())
-                                                .anyMatch(SiblingMoves::isErrant)
+                                                .anyMatch(sibling -> isErrant(sibling) || runsOneThread(sibling))
                                         ? "Place the remaining replicas of "
                                         : "Place the semi-sync replicas of ")
                                 + pair.primary().key() + " below "
