@@ -351,6 +351,21 @@ class UnattendedRecoveryTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCrashThatTheReplicasDoNotSeeIsConfirmedWithinSeconds(Flavor flavor) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.network().cut("db1", "db2");
+            sim.network().cut("db1", "db3");
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.waitUntil(() -> writer(sim).isPresent(), Duration.ofSeconds(12)))
+                    .isTrue();
+        });
+    }
+
     @Test
     void anEarlierRepointingDoesNotLengthenALongWaitForAHungMariaDbPrimary() {
         RoleChangeScript.run(Flavor.MARIADB, script -> {

@@ -23,6 +23,9 @@ final class EmergencyActions {
     private static final Duration MAX_RESTART_INTERVAL = Duration.ofMinutes(10);
     private static final int MIN_TIMED_OUT_ATTEMPTS = 2;
 
+    /** Replicas normally lose a crashed source at once. The delay spares them a reconnect after a brief refusal. */
+    private static final Duration UNSEEN_CRASH_DELAY = Duration.ofSeconds(5);
+
     private EmergencyActions() {}
 
     static List<EmergencyAction> of(DiagnosisCode code, Facts facts, Actionability actionability) {
@@ -95,7 +98,7 @@ final class EmergencyActions {
                 .filter(ReplicaReport::canForceReconnect)
                 .map(ReplicaReport::key)
                 .toList();
-        if (appearsHung(facts) && !targets.isEmpty()) {
+        if ((appearsHung(facts) || appearsCrashedUnseen(facts)) && !targets.isEmpty()) {
             actions.add(new EmergencyAction(
                     EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
                     targets,
@@ -145,6 +148,16 @@ final class EmergencyActions {
         return hasTimedOut
                 && facts.failedAttempts() >= MIN_TIMED_OUT_ATTEMPTS
                 && facts.failureDuration().compareTo(facts.settings().hungAfter()) >= 0
+                && facts.countReplicasWith(ReplicaEvidence.RECEIVING) == 0;
+    }
+
+    /** Replicas keep a dead connection if the source crashes while its link to them is down, or if its host is back before its server. */
+    private static boolean appearsCrashedUnseen(Facts facts) {
+        return facts.wasEverSeen()
+                && facts.failure()
+                        .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                        .isPresent()
+                && facts.failureDuration().compareTo(UNSEEN_CRASH_DELAY) >= 0
                 && facts.countReplicasWith(ReplicaEvidence.RECEIVING) == 0;
     }
 
