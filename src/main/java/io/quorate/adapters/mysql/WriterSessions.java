@@ -114,6 +114,7 @@ public final class WriterSessions {
             return true;
         }
         Duration waited = Duration.ZERO;
+        Set<Long> killed = new TreeSet<>(server.slowSessions);
         while (true) {
             Set<Long> stale = new TreeSet<>(session.listMarked());
             // Checked after the listing, which therefore holds no session of a later leader.
@@ -127,7 +128,7 @@ public final class WriterSessions {
                 server.slowSessions = Set.of();
                 return !isOwnSessionStale;
             }
-            boolean hasKilledIdleSession = kill(key, stale, session);
+            boolean hasKilledIdleSession = kill(key, stale, killed, session);
             if (waited.compareTo(MAX_WAIT) >= 0 || (!hasKilledIdleSession && server.slowSessions.containsAll(stale))) {
                 server.slowSessions = stale;
                 return false;
@@ -136,13 +137,21 @@ public final class WriterSessions {
         }
     }
 
-    /** Returns whether one of the sessions was idle. */
-    private static <E extends Exception> boolean kill(InstanceKey key, Set<Long> stale, Commands<E> session) throws E {
+    /**
+     * Returns whether one of the sessions was idle.
+     *
+     * @param killed the sessions whose first kill has been logged
+     */
+    private static <E extends Exception> boolean kill(
+            InstanceKey key, Set<Long> stale, Set<Long> killed, Commands<E> session) throws E {
         Map<Long, SessionActivity> activities = session.readActivities(stale);
         for (long id : stale) {
             SessionActivity activity = activities.get(id);
             if (activity == SessionActivity.IDLE || activity == SessionActivity.INTERRUPTIBLE) {
-                LOG.info("Killing session {} on {}, which an earlier leader or an abandoned call has left", id, key);
+                if (killed.add(id)) {
+                    LOG.info(
+                            "Killing session {} on {}, which an earlier leader or an abandoned call has left", id, key);
+                }
                 session.kill(id);
             }
         }
