@@ -607,4 +607,30 @@ class LeftoverCandidatesTest {
             assertThat(sim.server("db1").isReplicating()).isEqualTo(syncs);
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void commitsDoNotWaitForAResetCandidateWhileRecoveriesAreDisabled(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            script.start();
+            new SimOperator(sim, sim.checkedCluster(sim.server("db1"))).disableRecoveries();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db2", Outage.HANG);
+                script.crashLeader();
+            });
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await(
+                    "the fence", () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db2")));
+            sim.faults().endOutage("db2");
+            sim.await("db1 to be writable", sim.server("db1")::isWritable);
+
+            script.commit("db1");
+
+            script.awaitCluster("db1", "db2");
+        });
+    }
 }

@@ -40,12 +40,20 @@ public final class ConvergenceRule {
                 && facts.reachableInstance(facts.key())
                         .filter(server -> !server.isReplica() && server.isReadOnly())
                         .isPresent()
-                && (facts.areRecoveriesDisabled()
+                && ((facts.areRecoveriesDisabled()
+                                && !hasWaitingCommits(
+                                        facts, entry.wantedSource().get()))
                         || facts.state()
                                 .recoveries()
                                 .recovery(entry.recoveryUid())
                                 .filter(recovery -> facts.hasDowntimeSince(facts.key(), recovery.startedAt()))
                                 .isPresent());
+    }
+
+    private static boolean hasWaitingCommits(ServerFacts facts, InstanceKey source) {
+        return facts.reachableInstance(source)
+                .filter(server -> server.semiSync().waitingCommits() > 0)
+                .isPresent();
     }
 
     /**
