@@ -21,6 +21,9 @@ final class PreparedServers implements AutoCloseable {
 
     private static final int RESTART_NEEDED = 3;
 
+    /** The sandbox would otherwise not sync InnoDB's files. */
+    private static final String SYNCING = "loose-innodb-flush-method=O_DIRECT";
+
     private final Path installation;
     private final Map<String, Object> settings;
     private final List<SandboxServer> servers;
@@ -37,7 +40,7 @@ final class PreparedServers implements AutoCloseable {
                 "MySQLHostnameResolveMethod", "report_host"));
         this.servers = IntStream.range(0, 3)
                 .parallel()
-                .mapToObj(i -> sandbox.start(ServerSpec.stock(distribution)))
+                .mapToObj(i -> sandbox.start(ServerSpec.stock(distribution).with(SYNCING)))
                 .toList();
     }
 

@@ -160,7 +160,7 @@ final class ProductionRound {
         }
     }
 
-    /** A MariaDB replica can stay blocked although its disk has space again. */
+    /** A replica repeats its failed write only after a minute, and MariaDB can stay blocked even then. */
     private void killIfHung(String server) {
         boolean answers = CompletableFuture.supplyAsync(
                         () -> hosts.server(server).replication().source())
