@@ -53,7 +53,7 @@ public final class CutBinaryLog {
 
     private static boolean acceptsOwnTransactions(Instance server) {
         return server.version().isMariaDb()
-                && server.version().isAtLeast(10, 6, 9)
+                && server.version().isAtLeast(10, 6, 19)
                 && server.settings().isOn("gtid_strict_mode");
     }
 }

@@ -91,4 +91,22 @@ class CutBinaryLogTest {
             assertThat(sim.server("db1").isReplicating()).isFalse();
         });
     }
+
+    @Test
+    void aWriteDuringTheRejoinPreventsTheFetch() {
+        run(script -> {
+            Simulation sim = script.sim();
+            Write last = failOverAfterTwoCommits(script);
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db1", Statement.Kind.CHANGE_SOURCE),
+                            () -> sim.faults().writeErrantTransaction("db1"));
+
+            sim.faults().restart("db1", /* isWritable= */ false, 2);
+            sim.sleep(SEVERAL_PROBES.multipliedBy(3));
+
+            assertThat(sim.server("db1").hasRowOf(last)).isFalse();
+            assertThat(sim.server("db1").isReplicating()).isFalse();
+        });
+    }
 }

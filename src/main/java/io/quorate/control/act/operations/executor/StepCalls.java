@@ -476,6 +476,13 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call startUntilGtids(ChannelStep.StartUntilGtids step) {
         return () -> {
+            if (connection
+                    .readStatus()
+                    .executed()
+                    .filter(step.executed()::contains)
+                    .isEmpty()) {
+                return Optional.of("it has executed a transaction since it was checked");
+            }
             connection.startUntilGtids(step.channel(), step.until());
             return Optional.empty();
         };

@@ -68,8 +68,12 @@ public sealed interface ChannelStep extends Step {
         }
     }
 
-    /** Starts a stopped MariaDB channel, which receives nothing after these transactions. */
-    record StartUntilGtids(InstanceKey key, String channel, GtidSet until) implements ChannelStep {
+    /**
+     * Starts a stopped MariaDB channel, which receives nothing after the transactions in {@code until}.
+     *
+     * @param executed the server's GTIDs at planning time; the step fails if it has executed more
+     */
+    record StartUntilGtids(InstanceKey key, String channel, GtidSet executed, GtidSet until) implements ChannelStep {
         @Override
         public String describe() {
             return "replicate up to " + until.toLine();

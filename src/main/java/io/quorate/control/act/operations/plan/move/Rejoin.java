@@ -235,7 +235,8 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             // These precede every commit of the successor, so the server acknowledges none of those meanwhile.
             steps.add(changeSource);
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
-            steps.add(new ChannelStep.StartUntilGtids(server, channel, lostTransactions.get()));
+            steps.add(new ChannelStep.StartUntilGtids(
+                    server, channel, pair.rejoiningServer().gtid().executed().orElseThrow(), lostTransactions.get()));
             steps.add(new Step.AwaitExecuted(
                     server, lostTransactions.get(), planContext.policy().replicaTimeout()));
             steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
