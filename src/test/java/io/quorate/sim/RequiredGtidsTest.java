@@ -276,4 +276,25 @@ class RequiredGtidsTest {
             assertThat(sim.tags("db2").containsKey(ReplicationGap.TAG)).isEqualTo(lostCommits > 0);
         });
     }
+
+    /** A known issue: the primary has lost nothing, and should be reopened. */
+    @Test
+    void expectedFailureAFormerPrimarysErrantWriteOnItsReplicaKeepsThePrimaryReadOnly() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            script.start();
+            script.commit("db1");
+            sim.await(sim.takeOver("db1", Optional.of("db2")));
+            sim.addReplica("db3", "db1");
+            sim.faults().writeErrantTransaction("db1");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            script.restart("db2", /* isWritable= */ false, 0);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
+                    .isFalse();
+        });
+    }
 }
