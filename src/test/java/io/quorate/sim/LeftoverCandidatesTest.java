@@ -23,6 +23,7 @@ import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -631,6 +632,36 @@ class LeftoverCandidatesTest {
             script.commit("db1");
 
             script.awaitCluster("db1", "db2");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aLosslessPrimaryThatADeadLeaderHasFencedIsReopenedWithSemiSync(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            RecommendedConfiguration.applyTo(sim);
+            script.start();
+            script.commit("db1");
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.server("db1").disableSemiSyncSource();
+                script.crashLeader();
+            });
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            sim.await("the leader's death", () -> sim.leader().isEmpty());
+
+            AtomicBoolean hadSemiSync = new AtomicBoolean();
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.MAKE_WRITABLE),
+                            () -> hadSemiSync.set(
+                                    sim.server("db1").instance().semiSync().sourceEnabled()));
+
+            script.restart("db2", /* isWritable= */ false, 1);
+
+            script.awaitCluster("db1", "db2");
+            assertThat(hadSemiSync).isTrue();
         });
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Resume;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -24,6 +25,7 @@ import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.intent.WritesIntent;
 import java.util.List;
 import java.util.Optional;
@@ -137,10 +139,9 @@ public final class PrimaryWrites {
             checked = checked.then(oldPrimary ->
                     planContext.requireReachable(other).then(server -> requireUnused(server, oldPrimary)));
         }
-        return checked.plan(
-                oldPrimary -> new WritabilityAdjustment(primary, intent.tag().needsSemiSync())
-                        .plan(planContext)
-                        .fold(this::withSemiSync, refusal -> refusal));
+        return checked.plan(oldPrimary -> new WritabilityAdjustment(primary, needsSemiSync())
+                .plan(planContext)
+                .fold(this::withSemiSync, refusal -> refusal));
     }
 
     private Checked<Instance> unchangedPrimary() {
@@ -243,8 +244,21 @@ public final class PrimaryWrites {
                 .isPresent();
     }
 
+    /** A failover that has promoted its candidate disables the old primary's semi-sync, and may be interrupted before it records that. */
+    private boolean needsSemiSync() {
+        return intent.tag().needsSemiSync()
+                || (intent.promotions().stream().anyMatch(promotion -> !promotion.isPlanned())
+                        && planContext
+                                .member(primary)
+                                .filter(member ->
+                                        !SemiSyncCluster.semiSync(member).sourceEnabled())
+                                .flatMap(Acknowledgers::of)
+                                .filter(Acknowledgers::isGuaranteed)
+                                .isPresent());
+    }
+
     private PlanningResult withSemiSync(PlanningResult.Ready ready) {
-        if (!intent.tag().needsSemiSync()) {
+        if (!needsSemiSync()) {
             return ready;
         }
         Step enable = new Step.SetSemiSync(primary, Step.SetSemiSync.Side.SOURCE, true);
