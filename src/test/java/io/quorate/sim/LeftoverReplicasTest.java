@@ -13,6 +13,7 @@ import io.quorate.model.PendingRestart;
 import io.quorate.model.PromotionRule;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
@@ -420,6 +421,31 @@ class LeftoverReplicasTest {
 
             sim.sleep(Duration.ofMinutes(1));
             assertThat(sim.server("db1").isReplicating()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatHasReturnedSinceItsLastProbeGivesItsCommitsToTheSuccessor(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().kill("db3");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().restart("db3", /* isWritable= */ false, 0);
+            sim.network().cut("db1", "db2");
+            Write write = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
+            assertThat(sim.cluster("db1").member(sim.key("db3")).orElseThrow().isLastCheckValid())
+                    .isFalse();
+
+            var unused = sim.forceFailover("db1", Optional.empty());
+            sim.faults().kill("db1");
+
+            SimServer successor =
+                    sim.network().server(sim.awaitRecovery().successor().orElseThrow());
+            assertThat(successor.hasRowOf(write)).isTrue();
         });
     }
 }

@@ -28,6 +28,7 @@ import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,8 +157,8 @@ public final class PrimaryFailover implements Procedure {
     /** Reads the replicas, checks that the primary is still down, and plans the freeze. */
     private void inspect() throws FailoverAborted {
         phaseTimer.enter(FailoverPhase.INSPECT);
-        state.failure =
-                state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
+        Topology topology = ReturnedReplicas.probe(context, state.failure.topology(), state.failure.failed());
+        state.failure = state.failure.withTopology(QueryRetry.run(context, topology, state.failure.failed()));
         if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
             state.proposeStop(expectedFreeze);
