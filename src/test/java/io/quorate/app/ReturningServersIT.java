@@ -109,6 +109,14 @@ class ReturningServersIT {
 
             cluster.fixture.operator().command("enable-global-recoveries");
 
+            // MariaDB may hold back the fetched events until the next acknowledgement.
+            awaitThat("the former primary replicates again").until(() -> {
+                cluster.rows.write(successor, 1);
+                return formerPrimary
+                        .queryOne("SELECT @@gtid_binlog_pos")
+                        .orElseThrow()
+                        .contains("-" + successor.port() + "-");
+            });
             cluster.rows.awaitAllPresentOn(formerPrimary);
             awaitThat("the former primary acknowledges")
                     .until(() -> Acknowledgers.of(cluster.fixture.member(successor))
