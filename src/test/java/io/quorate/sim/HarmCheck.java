@@ -55,6 +55,7 @@ final class HarmCheck {
                 && !isForbiddenByDurability()
                 && !isLeftAloneAndReported()
                 && !isUndoWaitingForServer()
+                && !(cluster.hasPrimaryDivergedFromCandidate() && hasCriticalFinding())
                 && !isIsolationFenceWaiting()
                 && !isProxyWaitingForUnreachablePrimary()
                 && !isPrimaryBehindItsReplicas()

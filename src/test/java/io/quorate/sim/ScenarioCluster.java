@@ -3,6 +3,7 @@ package io.quorate.sim;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
 import io.quorate.sim.server.SimClient;
 import io.quorate.sim.server.SimServer;
@@ -281,5 +282,20 @@ final class ScenarioCluster {
     /** Empty without a proxy. */
     Optional<SimServer> proxyWriter() {
         return proxy.flatMap(route -> route.writer());
+    }
+
+    /** Whether the read-only primary and a fenced candidate each hold a write that the other lacks. Only a person may choose. */
+    boolean hasPrimaryDivergedFromCandidate() {
+        SimServer primary = primary();
+        return primary.isReadOnly()
+                && checked.servers().stream()
+                        .filter(server -> sim.state()
+                                .recoveries()
+                                .serverStatuses()
+                                .of(server.key())
+                                .filter(status -> status.isFenced() && status.role() == ServerStatus.Role.CANDIDATE)
+                                .isPresent())
+                        .anyMatch(candidate -> !primary.heldWrites().containsAll(candidate.heldWrites())
+                                && !candidate.heldWrites().containsAll(primary.heldWrites()));
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.time.Instant;
@@ -402,6 +403,32 @@ class UnattendedRecoveryTest {
 
             assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, SEVERAL_PROBES))
                     .isTrue();
+        });
+    }
+
+    /** A known issue: no client has seen either commit succeed, so one of the servers should be opened. */
+    @Test
+    void expectedFailureUnacknowledgedCommitsOnThePrimaryAndItsCandidateNeedAPerson() {
+        Consumer<Simulation> settings =
+                sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+        run(Flavor.MARIADB, List.of("", "", ""), settings, script -> {
+            Simulation sim = script.sim();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
+                            () -> sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_NODES));
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            Write onPrimary = sim.network().addClient("first").write(sim.server("db1"));
+            sim.await("the promotion", sim.server("db2")::isWritable);
+            Write onCandidate = sim.network().addClient("second").write(sim.server("db2"));
+
+            sim.faults().endOutage("db1");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.faults().endOutage("db2");
+            sim.sleep(SEVERAL_PROBES.multipliedBy(3));
+
+            assertThat(List.of(onPrimary, onCandidate)).noneMatch(Write::isAcknowledged);
+            assertThat(writer(sim)).isEmpty();
         });
     }
 }

@@ -71,7 +71,10 @@ final class WholeCheck {
                 .filter(SimServer::isWritable)
                 .toList();
         if (writers.isEmpty()) {
-            return (needsPersonToOpen(cluster.primary()) || hasCandidateWithUnexplainedWrites()) && hasCriticalFinding()
+            return (needsPersonToOpen(cluster.primary())
+                                    || hasCandidateWithUnexplainedWrites()
+                                    || cluster.hasPrimaryDivergedFromCandidate())
+                            && hasCriticalFinding()
                     ? Optional.empty()
                     : Optional.of("no server is writable");
         }
