@@ -486,7 +486,7 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {108659, 109951, 108489, 110314, 1302423})
+    @ValueSource(longs = {108659, 109951, 108489, 110314, 1302423, 1663752, 1665255})
     void theClusterEndsWhole(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 0).failure()).isEmpty();
     }
@@ -496,5 +496,11 @@ class ClusterConvergenceTest {
             longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222})
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
+    }
+
+    /** A known issue: a primary that fails again just after its restart is wrongly said to have reused a GTID. */
+    @Test
+    void expectedFailureASoundPrimaryIsNotRejoinedAfterTwoCrashesWithinASecond() {
+        assertThat(Scenario.run(Plan.draw(1674540), 2).failure()).isPresent();
     }
 }

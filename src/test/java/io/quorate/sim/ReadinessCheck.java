@@ -188,9 +188,19 @@ final class ReadinessCheck {
                         && write.server() == primary
                         && !promotedServer.hasRowOf(write)
                         && write.loggedAtNanos() <= primaryReturnedAtNanos())
+                // An earlier crash of the primary may have destroyed a commit that had not waited for a replica.
+                .filter(write -> write.loggedAtNanos() >= lastLossBeforeForecastNanos())
                 .findFirst()
                 .map(write -> successorName + " lacks the acknowledged commit "
                         + write.gtid().orElseThrow());
+    }
+
+    private long lastLossBeforeForecastNanos() {
+        return simulation.faults().outages(primary).stream()
+                .filter(period -> period.lostTransactions > 0 && period.startNanos < forecastAtNanos)
+                .mapToLong(period -> period.startNanos)
+                .max()
+                .orElse(Long.MIN_VALUE);
     }
 
     /** These settings refuse a failover, or allow it, because of what the replicas have applied at the last moment. */
