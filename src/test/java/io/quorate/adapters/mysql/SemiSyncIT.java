@@ -10,6 +10,7 @@ import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.SemiSync;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -68,6 +69,44 @@ class SemiSyncIT {
                         MySqlFixture.operationsGateway(topology.primary().key())) {
             assertSwitchesSemiSyncOnAndOff(gateway, topology.server("replica1"));
         }
+    }
+
+    /** MySQL keeps counting the dump thread of a replica's previous connection until that thread has ended. */
+    @Test
+    void aReplicaThatReconnectsIsOneClient() throws ServerException {
+        fixture.assumeAvailable(ServerDistribution.MYSQL_8_4);
+        try (SandboxTopology topology = fixture.sandbox()
+                        .topology(ServerDistribution.MYSQL_8_4)
+                        .replicas(2)
+                        .start();
+                ServerWriter primary =
+                        MySqlFixture.operationsGateway(topology.primary().key())) {
+            installPlugins(topology.primary());
+            primary.setSemiSyncSource(true);
+            SandboxServer replica = topology.server("replica1");
+            for (SandboxServer server : List.of(replica, topology.server("replica2"))) {
+                server.execute("SET GLOBAL super_read_only = 0");
+                installPlugins(server);
+                server.execute(
+                        "SET GLOBAL rpl_semi_sync_replica_enabled = 1",
+                        "STOP REPLICA IO_THREAD",
+                        "START REPLICA IO_THREAD");
+            }
+            Awaitility.await().until(() -> reportedClients(topology.primary()) == 2);
+
+            Awaitility.await().pollInSameThread().until(() -> {
+                replica.execute("STOP REPLICA IO_THREAD", "START REPLICA IO_THREAD");
+                int reportedBefore = reportedClients(topology.primary());
+                int probed = primary.probe().semiSync().sourceClients();
+                assertThat(probed).isBetween(1, 2);
+                return probed == 2 && reportedBefore > 2 && reportedClients(topology.primary()) > 2;
+            });
+        }
+    }
+
+    private static int reportedClients(SandboxServer primary) {
+        return Integer.parseInt(primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_source_clients'", "Value")
+                .orElseThrow());
     }
 
     private static void assertSwitchesSemiSyncOnAndOff(ServerWriter primary, SandboxServer replicaServer)

@@ -16,6 +16,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSync;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
@@ -69,7 +70,7 @@ public final class InstanceReader {
                 gtidState(variables).withBinlogStart(probe.binlogStart()),
                 channels,
                 lag(probe, channels),
-                SemiSyncReader.read(variables, probe.rows(ProbeQuery.SEMI_SYNC_STATUS), priority),
+                semiSync(probe, priority),
                 GroupReader.read(variables, probe.rows(ProbeQuery.GROUP), names::resolve),
                 replicas(key, probe),
                 location(key, probe),
@@ -86,6 +87,14 @@ public final class InstanceReader {
                 impairments(probe, channels),
                 events.get(EventReader.inputs(probe), () -> EventReader.read(probe)),
                 serverSettings);
+    }
+
+    private static SemiSync semiSync(ProbeRows probe, int priority) {
+        SemiSync reported = SemiSyncReader.read(probe.variables(), probe.rows(ProbeQuery.SEMI_SYNC_STATUS), priority);
+        List<Row> threads = probe.rows(ProbeQuery.SEMI_SYNC_CLIENTS);
+        return threads.isEmpty()
+                ? reported
+                : reported.withSourceClients(SemiSyncClients.count(reported.sourceClients(), threads));
     }
 
     private ServerImpairments impairments(ProbeRows probe, List<ReplicationChannel> channels) {

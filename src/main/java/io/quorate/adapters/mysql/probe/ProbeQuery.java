@@ -23,6 +23,8 @@ enum ProbeQuery {
     WORKER_ERRORS(Category.OPTIONAL, "the errors of the applier workers"),
     /** Global, backup and table locks that sessions hold. Sent only to MySQL replicas. */
     HELD_LOCKS(Category.OPTIONAL, "the held locks"),
+    /** The dump threads of semi-sync replicas. Sent only when {@link SemiSyncClients} needs them. */
+    SEMI_SYNC_CLIENTS(Category.OPTIONAL, "the semi-sync clients"),
     SEMI_SYNC_STATUS(Category.OPTIONAL, "the semi-sync status"),
     /**
      * The scheduled events. They are read in every probe, because the replicas of a dead primary cannot tell which

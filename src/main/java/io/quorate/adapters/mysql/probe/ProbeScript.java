@@ -62,6 +62,7 @@ public final class ProbeScript {
     private final Map<ProbeQuery, List<Row>> infrequentResults = new EnumMap<>(ProbeQuery.class);
     private final BinlogStartReader binlogStartReader = new BinlogStartReader();
     private final ClientErrors clientErrors = new ClientErrors();
+    private final SemiSyncClients semiSyncClients = new SemiSyncClients();
     private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> statementVariants = Map.of();
@@ -180,6 +181,7 @@ public final class ProbeScript {
                 case WAITING_COMMITS -> !isReplica;
                 case FULL_TABLES -> areTablesFull;
                 case WORKER_ERRORS -> hasStoppedCoordinator;
+                case SEMI_SYNC_CLIENTS -> false;
                 default -> areInfrequentQueriesDue || !query.isInfrequent();
             };
             isDue |= query == ProbeQuery.GRANTS && isReplica;
@@ -204,6 +206,7 @@ public final class ProbeScript {
         }
         Map<ProbeQuery, List<Row>> results = execute(session, queries);
         hasResponded = true;
+        readSemiSyncClients(session, results, blockedStatements);
         List<Row> threads = results.getOrDefault(ProbeQuery.WAITING_COMMITS, List.of());
         boolean areCommitsWaiting = isBinlogBlocked || CommitStallReader.hasWaitingCommit(threads);
         boolean waitsForSemiSync = areCommitsWaiting
@@ -268,6 +271,18 @@ public final class ProbeScript {
                 areCommitsWaiting
                         ? Optional.empty()
                         : new LockWaitReader(session, currentProfile.version(), blockedStatements).read(threads));
+    }
+
+    /** Reads the status again afterwards, because a thread may have ended in between. */
+    private void readSemiSyncClients(
+            Session session, Map<ProbeQuery, List<Row>> results, List<String> blockedStatements) throws SQLException {
+        if (semiSyncClients.mayIncludeRepeats(results)) {
+            results.putAll(executeNow(session, ProbeQuery.SEMI_SYNC_CLIENTS, blockedStatements));
+            if (results.containsKey(ProbeQuery.SEMI_SYNC_CLIENTS)) {
+                results.putAll(executeNow(session, ProbeQuery.SEMI_SYNC_STATUS, blockedStatements));
+            }
+        }
+        semiSyncClients.remember(results);
     }
 
     /** Takes the counters out of the results, because they change in every probe and are not worth caching. */

@@ -75,6 +75,7 @@ public record ServerProfile(
         if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(5, 7, 3)) {
             variants.put(ProbeQuery.HELD_LOCKS, List.of(BlockageReader.HELD_LOCKS));
             variants.put(ProbeQuery.WORKER_ERRORS, List.of(WorkerErrors.QUERY));
+            variants.put(ProbeQuery.SEMI_SYNC_CLIENTS, List.of(SemiSyncClients.QUERY));
         }
         if (has(semiSyncSourceVariable()) || has(semiSyncReplicaVariable())) {
             variants.put(ProbeQuery.SEMI_SYNC_STATUS, List.of("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'"));
