@@ -78,7 +78,9 @@ public final class LostTransactions {
         }
 
         private boolean predatesRestart(Instance primary, Instant probedAt) {
-            return isBeforeStart(coordinates, primary) || probeEndedAt.isBefore(latestStartTime(primary, probedAt));
+            // The tolerance of the uptime must not put the start after a probe that the primary has answered.
+            return isBeforeStart(coordinates, primary)
+                    || (probeEndedAt.isBefore(probedAt) && probeEndedAt.isBefore(latestStartTime(primary, probedAt)));
         }
     }
 
@@ -325,8 +327,7 @@ public final class LostTransactions {
 
     public static Optional<GtidSet> reusedGtidsFromTag(Member server) {
         return Optional.ofNullable(server.annotations().tags().get(REUSED_TAG))
-                .flatMap(text ->
-                        OracleGtidSet.tryParse(text).<GtidSet>map(set -> set).or(() -> MariaDbGtidSet.tryParse(text)))
+                .flatMap(GtidSet::tryParse)
                 .filter(set -> !set.isEmpty());
     }
 

@@ -22,7 +22,7 @@ public final class ReservedTags {
     /** Marks the target of a takeover that may still replicate from the old primary, which the value names. */
     public static final String REPLACED_SOURCE_TAG = "replaced-source";
 
-    /** Marks a primary that is read-only only because it has restarted. */
+    /** Marks a primary that is read-only only because it has restarted. The value, if any, lists GTIDs that it had while writable. */
     public static final String WAS_WRITABLE_TAG = "writable-before-restart";
 
     /** What a restore does with the backup's tag if the server lacks that tag. */

@@ -493,14 +493,11 @@ class ClusterConvergenceTest {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222})
+            longs = {
+                216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222,
+                1674540
+            })
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();
-    }
-
-    /** A known issue: a primary that fails again just after its restart is wrongly said to have reused a GTID. */
-    @Test
-    void expectedFailureASoundPrimaryIsNotRejoinedAfterTwoCrashesWithinASecond() {
-        assertThat(Scenario.run(Plan.draw(1674540), 2).failure()).isPresent();
     }
 }

@@ -277,10 +277,10 @@ class RequiredGtidsTest {
         });
     }
 
-    /** A known issue: the primary has lost nothing, and should be reopened. */
-    @Test
-    void expectedFailureAFormerPrimarysErrantWriteOnItsReplicaKeepsThePrimaryReadOnly() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRestartedPrimaryIsReopenedAlthoughAFormerPrimaryHasPassedOnAnErrantWrite(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2");
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
@@ -291,10 +291,13 @@ class RequiredGtidsTest {
             sim.faults().writeErrantTransaction("db1");
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
-            script.restart("db2", /* isWritable= */ false, 0);
+            for (int restart = 0; restart < 2; restart++) {
+                script.restart("db2", /* isWritable= */ false, 0);
 
-            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
-                    .isFalse();
+                assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(2)))
+                        .isTrue();
+                sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            }
         });
     }
 }

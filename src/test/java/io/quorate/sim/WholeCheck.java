@@ -103,21 +103,9 @@ final class WholeCheck {
         return faults.hasRestartedUnexpectedly(primary)
                 && (!checked.setting(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
                         || faults.hasLostData(primary)
-                        || hasFormerPrimaryPassedOnErrantWrites(primary)
                         || cluster.findings()
                                 .anyMatch(finding -> finding.is(FindingCode.FAILOVER_OFF)
                                         || finding.is(FindingCode.RECOVERY_UNACKNOWLEDGED)));
-    }
-
-    /** They look like writes that the primary has lost. That is a known issue, with a case in {@link RequiredGtidsTest}. */
-    private boolean hasFormerPrimaryPassedOnErrantWrites(SimServer primary) {
-        return sim.network().writes().stream()
-                .filter(write -> write.server() != primary
-                        && checked.hasBeenPrimary(write.server())
-                        && faults.outages(write.server()).stream().anyMatch(period -> period.restartsWritable)
-                        && !primary.hasRowOf(write))
-                .anyMatch(write ->
-                        checked.servers().stream().anyMatch(other -> other != write.server() && other.hasRowOf(write)));
     }
 
     private boolean hasCandidateWithUnexplainedWrites() {

@@ -27,6 +27,11 @@ public sealed interface GtidSet permits OracleGtidSet, MariaDbGtidSet {
         return isMySqlFormat ? OracleGtidSet.parse(text) : MariaDbGtidSet.parse(text);
     }
 
+    /** Empty if the text is in neither notation. */
+    static Optional<GtidSet> tryParse(String text) {
+        return OracleGtidSet.tryParse(text).<GtidSet>map(set -> set).or(() -> MariaDbGtidSet.tryParse(text));
+    }
+
     boolean isEmpty();
 
     /** Whether each transaction of {@code other} is in this set. True for an empty {@code other} of any flavor. */

@@ -273,7 +273,8 @@ public final class LastKnownTopology {
                         .filter(time -> Restarts.mayHaveStartedAfter(observation, time))
                         .isPresent();
         if (wasWritable) {
-            log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, ""));
+            String gtids = isWritablePrimary(storedRecord) ? storedRecord.executedGtids() : "";
+            log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, gtids));
         }
         return wasWritable;
     }

@@ -86,13 +86,17 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
         // Do not look for lost transactions while commits wait for a semi-sync acknowledgement. Such a commit reaches a
         // replica before it appears in the primary's executed GTIDs, and would look like a lost transaction.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
+            boolean hasEarlierTransactions = hasTransactionsOfEarlierPrimaries(instance, planContext);
             Optional<String> loss = planContext.topology().serversBelow(key).stream()
                     .flatMap(replica -> replica
                             .instance()
                             .flatMap(other -> describeLoss(
                                     instance,
                                     other,
-                                    !replica.observation().otherChannels().isEmpty()))
+                                    hasEarlierTransactions
+                                            || !replica.observation()
+                                                    .otherChannels()
+                                                    .isEmpty()))
                             .stream())
                     .findFirst();
             if (loss.isPresent()) {
@@ -118,14 +122,31 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
                 .isPresent();
     }
 
-    /** Why a read-only primary that has restarted must not take writes, judging by one replica; empty if it may. */
-    public static Optional<String> describeLoss(Instance primary, Instance replica, boolean isMultiSource) {
+    /** A primary receives nothing, so the GTIDs from any time in which it was writable include all of its predecessors'. */
+    private boolean hasTransactionsOfEarlierPrimaries(Instance primary, PlanContext planContext) {
+        return planContext
+                .member(key)
+                .map(member -> member.annotations().tags().get(ReservedTags.WAS_WRITABLE_TAG))
+                .flatMap(GtidSet::tryParse)
+                .filter(before -> !before.isEmpty())
+                .flatMap(before ->
+                        primary.gtid().executed().map(executed -> UnreplicatedTransactions.of(before, executed)))
+                .filter(GtidSet::isEmpty)
+                .isPresent();
+    }
+
+    /**
+     * Why a read-only primary that has restarted must not take writes, judging by one replica; empty if it may.
+     *
+     * @param comparesOnlyOwnWrites true if other servers' transactions on the replica are no sign of a loss, as on a multi-source replica
+     */
+    public static Optional<String> describeLoss(Instance primary, Instance replica, boolean comparesOnlyOwnWrites) {
         if (hasTransactionsLostByPrimary(replica, primary)) {
             return Optional.of(primary.key() + " has lost transactions that it wrote and that " + replica.key()
                     + " received, and would reuse their GTIDs; replace it with force-master-failover");
         }
         return missingTransactionsOfEarlierPrimary(replica, primary)
-                .filter(missing -> !isMultiSource)
+                .filter(missing -> !comparesOnlyOwnWrites)
                 .map(missing -> primary.key() + " lacks transactions of an earlier primary that " + replica.key()
                         + " holds: " + missing.toLine() + ". Replace it with force-master-failover, or run"
                         + " set-writeable if those transactions are errant");
