@@ -295,7 +295,17 @@ final class ScenarioCluster {
                                 .of(server.key())
                                 .filter(status -> status.isFenced() && status.role() == ServerStatus.Role.CANDIDATE)
                                 .isPresent())
+                        .filter(candidate -> mayHaveAcknowledgedWrites(candidate, primary))
                         .anyMatch(candidate -> !primary.heldWrites().containsAll(candidate.heldWrites())
                                 && !candidate.heldWrites().containsAll(primary.heldWrites()));
+    }
+
+    /** False if semi-sync provably kept all of the candidate's own commits waiting, so that they could be given up. */
+    private boolean mayHaveAcknowledgedWrites(SimServer candidate, SimServer primary) {
+        return !checked.isLossless()
+                || sim.faults().hasRestartedUnexpectedly(candidate)
+                || sim.network().writes().stream()
+                        .anyMatch(write ->
+                                write.server() == candidate && write.isAcknowledged() && !primary.hasRowOf(write));
     }
 }
