@@ -431,4 +431,32 @@ class UnattendedRecoveryTest {
             assertThat(writer(sim)).isEmpty();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCommitIsKeptThatARestartedReplicaAcknowledgesDuringTheCatchUp(Flavor flavor) {
+        Consumer<Simulation> settings =
+                sim -> sim.configure(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS, List.of("db3"));
+        run(flavor, List.of("", "", ""), settings, script -> {
+            Simulation sim = script.sim();
+            sim.server("db3").enableSemiSyncReplica();
+            sim.faults().slowApplier("db2", Duration.ofSeconds(8));
+            script.commit("db1");
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            sim.await(
+                    "the choice of db2",
+                    () -> sim.state().recoveries().running().stream()
+                            .anyMatch(recovery -> recovery.intent()
+                                    .flatMap(intent -> intent.successor())
+                                    .isPresent()));
+            sim.faults().endOutage("db1");
+            sim.faults().beginOutage("db1", Faults.Outage.CUT_FROM_NODES);
+
+            script.restart("db3", /* isWritable= */ false, 0);
+            Write write = script.commit("db1");
+
+            InstanceKey primary = sim.awaitRecovery().successor().orElse(sim.key("db1"));
+            assertThat(sim.network().server(primary).hasRowOf(write)).isTrue();
+        });
+    }
 }

@@ -32,7 +32,7 @@ enum FailoverPhase {
             case FREEZE -> next == SELECT || next == FREEZE;
             case SELECT -> next == CATCH_UP || next == FREEZE;
             case CATCH_UP -> next == FENCE || next == FREEZE;
-            case FENCE -> next == PROMOTE;
+            case FENCE -> next == PROMOTE || next == FREEZE;
             case PROMOTE -> next == MAKE_WRITABLE || next == FREEZE;
             case MAKE_WRITABLE -> next == REPOINT || next == FREEZE || next == INSPECT;
             case REPOINT -> false;

@@ -135,11 +135,17 @@ public final class PrimaryFailover implements Procedure {
         releaseSemiSyncWaits();
         AcknowledgerRecheck.awaitReconnects(context, state.failure);
         ChosenCandidate candidate;
+        FreezeRecheck freeze;
         do {
             abortIfPrimaryHasStayed();
             candidate = selection.next();
+            freeze = new FreezeRecheck(context, state);
             earlier.fencePublishedCandidate();
-        } while (!(catchUp(candidate) && fence(candidate) && promote(candidate) && makeWritable(candidate)));
+        } while (!(catchUp(candidate)
+                && fence(candidate)
+                && freeze.holds(candidate.key())
+                && promote(candidate)
+                && makeWritable(candidate)));
         return repoint(candidate);
     }
 
