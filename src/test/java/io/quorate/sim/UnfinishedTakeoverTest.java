@@ -317,4 +317,29 @@ class UnfinishedTakeoverTest {
             assertThat(sim.server("db2").source()).isEmpty();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResetTargetThatRestartsBeforeTheTakeoverIsRecordedReplicatesAgain(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
+                            () -> sim.faults().isolateLeader(Duration.ofSeconds(6)));
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db1", Statement.Kind.STOP_REPLICATION),
+                            () -> sim.faults().kill("db1"));
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.await("the reset", () -> sim.server("db2").source().isEmpty());
+            script.restart("db2", /* isWritable= */ false, 0);
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            script.awaitCluster("db1", "db2");
+        });
+    }
 }

@@ -44,7 +44,7 @@ final class Attachment {
     }
 
     NextAction next() {
-        if (entry.role() == Role.REPLICA || (entry.role() == Role.CANDIDATE && !entry.isOfFailover())) {
+        if (entry.role() == Role.REPLICA || isTargetResetByHand()) {
             return new Adopt("its replication was reset");
         }
         if (server.upstream().filter(source -> !source.equals(wanted)).isPresent() && !input.isInRecovery()) {
@@ -59,6 +59,13 @@ final class Attachment {
             return new Wait(wanted + " is fenced");
         }
         return entry.role() == Role.PRIMARY ? attachOldPrimary() : attachCandidate();
+    }
+
+    /** A takeover resets its target only once that server is writable, and only a restart makes it read-only again. */
+    private boolean isTargetResetByHand() {
+        return entry.role() == Role.CANDIDATE
+                && !entry.isOfFailover()
+                && !(server.isReadOnly() && input.others().hasRestartedSinceRecovery(server));
     }
 
     private NextAction attachOldPrimary() {

@@ -7,7 +7,6 @@ import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.intent.ServerIntent;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -53,8 +52,8 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             }
             if (replica.isLastCheckValid()) {
                 replica.channel()
-                        .ifPresent(channel -> context.intent()
-                                .add(replica.instance().orElseThrow(), ServerIntent.Threads.startedIn(channel)));
+                        .ifPresent(channel ->
+                                context.intent().addAsFound(replica.instance().orElseThrow(), channel));
             } else {
                 state.progress.addLostReplica(replica.key(), "it is unreachable");
                 if (ReplicaMoves.isHung(replica)) {

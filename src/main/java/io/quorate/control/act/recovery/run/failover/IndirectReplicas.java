@@ -12,14 +12,11 @@ import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.Topology;
-import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -102,18 +99,9 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
         for (Instance server : context.probes().probeAll(others, PROBE_TIMEOUT).values()) {
             server.channel()
                     .filter(channel -> lostSources.contains(channel.source()))
-                    .ifPresent(channel -> context.intent().add(server, wantedThreads(server.key(), channel)));
+                    .ifPresent(channel -> context.intent().addAsFound(server, channel));
         }
         context.intent().proposeAdditions();
-    }
-
-    /** A forced reconnect may have stopped the I/O thread just now. */
-    private ServerIntent.Threads wantedThreads(InstanceKey replica, ReplicationChannel channel) {
-        Map<String, String> tags =
-                context.services().log().state().metadata().tags().get(replica);
-        boolean isReconnecting = tags != null && tags.containsKey(ReservedTags.FORCED_RECONNECT);
-        return ServerIntent.Threads.startedIn(channel)
-                .union(new ServerIntent.Threads(isReconnecting, /* sql= */ false));
     }
 
     /** A replica that a takeover has moved below the failed primary may have failed before a probe showed its new source. */
