@@ -26,6 +26,9 @@ final class ClaimChecks implements SimRaft.Listener {
     /** A forced reconnect is one step, which also waits for the I/O thread's attempt to connect. */
     private static final long MAX_RECONNECT_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** MariaDB's default {@code rpl_semi_sync_slave_kill_conn_timeout}. */
+    private static final long MAX_STOP_NANOS = Duration.ofSeconds(5).toNanos();
+
     private static final long MAX_ROLLBACK_NANOS = Duration.ofSeconds(15).toNanos();
 
     private static final Set<Kind> FENCE_STATEMENTS =
@@ -136,12 +139,13 @@ final class ClaimChecks implements SimRaft.Listener {
     }
 
     /** It may be waiting for the primary, whose failure only a reconnect can confirm. */
+    /** The reconnect may have begun during an outage that ended just before the takeover. */
     private boolean isTakeoverOfImpairedPrimary(RecoveryRecord recovery) {
         return recovery.isPlanned()
                 && simulation
                         .faults()
                         .wasImpaired(
                                 simulation.network().server(recovery.failure().key()),
-                                Invariants.toSimulatedNanos(recovery.startedAt()));
+                                Invariants.toSimulatedNanos(recovery.startedAt()) - MAX_STOP_NANOS);
     }
 }

@@ -93,12 +93,25 @@ final class HarmCheck {
         boolean mustWait = checked.blocksWrites()
                 || (cluster.isOrWasLossless() && primaryOutage.isPresent())
                 || checked.setting(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
-                || (cluster.primary().isWritable() && hasLostAcknowledgerSinceFailover());
+                || (cluster.primary().isWritable() && hasLostAcknowledgerSinceFailover())
+                || isSemiSyncEnforcedOnSuccessor();
         return mustWait
                 && (primaryOutage
                                 .filter(period -> period.outage.affectsReplicas())
                                 .isPresent()
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
+    }
+
+    /** A semi-sync priority demands semi-sync of every new primary, as {@code onTooFewReplicas=block} does. */
+    private boolean isSemiSyncEnforcedOnSuccessor() {
+        SimServer primary = cluster.primary();
+        return cluster.plan().mayAdjustSemiSync()
+                && checked.setting(DurabilityKeys.DURABILITY).equals("unmanaged")
+                && primary.isWritable()
+                && checked.recoveries().stream()
+                        .anyMatch(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                                && recovery.successor().equals(Optional.of(primary.key())))
+                && hasCriticalFinding();
     }
 
     /** A former primary that restarts writable can take writes before any probe sees it. */
