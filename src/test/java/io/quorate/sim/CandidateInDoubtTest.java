@@ -8,8 +8,10 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,33 @@ class CandidateInDoubtTest {
             assertThat(sim.recoveries())
                     .hasSizeGreaterThan(1)
                     .noneMatch(failover -> failover.successor().equals(Optional.of(sim.key("db3"))));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailoverWhoseCandidateHasTakenWritesIsCompletedAlthoughThePrimaryHasRestarted(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                sim.faults()
+                        .runAfter(Duration.ofMillis(100), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
+            });
+            sim.faults().kill("db1");
+            sim.await("the promotion", sim.server("db2")::isWritable);
+            Write write = script.commit("db2");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            script.restart("db1", /* isWritable= */ false, 0);
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().endOutage("db2");
+
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db2"));
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
         });
     }
 }

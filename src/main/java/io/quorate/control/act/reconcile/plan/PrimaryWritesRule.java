@@ -66,14 +66,15 @@ final class PrimaryWritesRule {
         }
         boolean hasRestarted = Restarts.mayHaveStartedAfter(
                 facts.latestValidObservation().orElseThrow(), intent.tag().since());
-        if (hasRestarted && !isTargetInDoubt()) {
+        boolean isLeftToRestartRules = hasRestarted && !mayCompleteFailover();
+        if (isLeftToRestartRules && !isTargetInDoubt()) {
             return Optional.of(removeTag);
         }
         if (server.isReplica() || !server.isReadOnly()) {
             return Optional.of(
                     new ServerRepair.AfterGracePeriod(intent.tag().toTag(), LATE_STATEMENT_PERIOD, removeTag));
         }
-        if (hasRestarted
+        if (isLeftToRestartRules
                 || isGivenUp()
                 || facts.areRecoveriesDisabled()
                 || !isAvailable(primary)
@@ -81,6 +82,11 @@ final class PrimaryWritesRule {
             return Optional.empty();
         }
         return converge();
+    }
+
+    /** A restarted primary is not reopened here, but its fenced candidate may prove to have taken writes. */
+    private boolean mayCompleteFailover() {
+        return intent.takeoverTargets().isEmpty() && !intent.possibleWriters().isEmpty() && mayResumeFailover();
     }
 
     private Optional<ServerRepair> converge() {

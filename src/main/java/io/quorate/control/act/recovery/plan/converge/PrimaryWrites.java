@@ -71,7 +71,11 @@ public final class PrimaryWrites {
         if (promotions.isEmpty() || intent.possibleWriters().size() != 1) {
             return reopening;
         }
-        Instance oldPrimary = unchangedPrimary().value().orElse(null);
+        Instance oldPrimary = unchangedPrimary()
+                .value()
+                .or(() -> unusedSinceRestart()
+                        .filter(server -> promotions.stream().noneMatch(RecoveryRecord::isPlanned)))
+                .orElse(null);
         Instance candidate = planContext
                 .requireReachable(intent.possibleWriters().get(0))
                 .value()
@@ -159,6 +163,22 @@ public final class PrimaryWrites {
                             .anyMatch(first -> Restarts.mayHaveStartedAfter(member.observation(), first.startedAt()));
             return hasReusedGtidsSince ? refused(primary + " has reused GTIDs") : Checked.of(server);
         });
+    }
+
+    /** A restarted primary that has written nothing since has reused no GTID, so it can still be compared with a candidate. */
+    private Optional<Instance> unusedSinceRestart() {
+        return planContext
+                .requireReachable(primary)
+                .value()
+                .filter(server ->
+                        !server.isReplica() && server.gtid().binlogStart().isPresent())
+                .filter(server -> !LostTransactions.isTaggedWithReusedGtids(
+                        planContext.member(primary).orElseThrow()))
+                .filter(server -> server.gtid()
+                        .executed()
+                        .filter(executed -> LostTransactions.missingAtStart(server, executed)
+                                .isEmpty())
+                        .isPresent());
     }
 
     /** Returns the old primary if the other server holds no write that reopening would give up. */
