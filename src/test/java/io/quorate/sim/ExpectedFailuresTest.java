@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.model.LostCommits;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -147,6 +149,28 @@ class ExpectedFailuresTest {
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             assertThat(sim.server("db2").hasRowOf(write)).isFalse();
+        });
+    }
+
+    @Test
+    void aResetCandidateStillNeedsAPersonIfOnlyItsOwnReplicaHasWhatItLostInARestart() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+
+            sim.faults().beforeStatement(RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE), () -> {
+                script.crashLeader();
+                sim.faults().runAfter(Duration.ofMillis(200), () -> script.restart("db2", /* isWritable= */ false, 1));
+            });
+
+            Write write = script.killPrimaryAheadOf("db3");
+            sim.sleep(Duration.ofMinutes(1));
+
+            assertThat(sim.server("db4").hasRowOf(write)).isTrue();
+            assertThat(sim.servers()).noneMatch(server -> server.isUp() && server.isWritable());
+            assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
         });
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -73,6 +74,11 @@ final class LosslessChecks implements SimRaft.Listener {
     /** Whether the server has lost transactions in a restart while it was the primary. */
     private boolean hasLostDataAsPrimary(SimServer server) {
         return sim.faults().outages(server).stream().anyMatch(period -> period.hasLostData && period.primary == server);
+    }
+
+    /** Whether the server has lost transactions in a restart during its promotion, and the recovery has reported that. */
+    private boolean hasLostDataAsCandidate(SimServer server) {
+        return sim.faults().hasLostData(server) && sim.tags(server.name()).containsKey(LostCommits.TAG);
     }
 
     /** Quorate cannot disable semi-sync on a replica that it cannot reach, which may return to the replaced primary. */
@@ -152,8 +158,9 @@ final class LosslessChecks implements SimRaft.Listener {
                 .flatMap(Optional::stream)
                 .reduce((earlier, later) -> later)
                 .map(sim.network()::server)
-                .filter(server -> (server.isWritable() || !hasLostDataAsPrimary(server))
-                        && !sim.faults().mayReuseGtids(cluster));
+                .filter(server ->
+                        (server.isWritable() || !(hasLostDataAsPrimary(server) || hasLostDataAsCandidate(server)))
+                                && !sim.faults().mayReuseGtids(cluster));
         for (Write write : writes) {
             if (blocksWrites && !write.wasAcknowledgedByReplicas()) {
                 throw new InvariantViolation(Invariant.LOSSLESS, write + " did not wait for a replica");
