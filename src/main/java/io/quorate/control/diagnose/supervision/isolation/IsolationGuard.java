@@ -16,6 +16,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
 import java.nio.file.Path;
@@ -60,17 +61,15 @@ public final class IsolationGuard {
     private final String dataCenter;
     private final Supplier<List<Topology>> clusters;
     private final Supplier<Optional<Duration>> timeSinceLeaderContact;
-    private final UncommittedFences uncommittedFences;
+    private final UncommittedFences<IsolationFence> uncommittedFences;
+    private final UncommittedFences<BegunFence> begunFences;
+
+    /** The begun fences that an earlier process has left. */
+    private final Map<InstanceKey, BegunFence> interruptedFences;
     /** When each cluster may be checked again; {@code Instant.MAX} while a check is running. */
     private final Map<String, Instant> nextCheckAt = new ConcurrentHashMap<>();
 
     private final Set<InstanceKey> fencesBeingCommitted = ConcurrentHashMap.newKeySet();
-
-    /**
-     * The servers that this node has tried to set read-only, but has not yet seen read-only. The value says whether
-     * semi-sync was enabled just before the first attempt. The last probe may be too old to tell.
-     */
-    private final Map<InstanceKey, Boolean> unconfirmedFences = new ConcurrentHashMap<>();
 
     private volatile Optional<Instant> lastQuorumAt = Optional.empty();
 
@@ -88,7 +87,11 @@ public final class IsolationGuard {
         this.dataCenter = dataCenter;
         this.clusters = clusters;
         this.timeSinceLeaderContact = timeSinceLeaderContact;
-        this.uncommittedFences = new UncommittedFences(file);
+        this.uncommittedFences =
+                new UncommittedFences<>(file, text -> Optional.of(IsolationFence.parse(text)), IsolationFence::text);
+        this.begunFences = new UncommittedFences<>(
+                file.resolveSibling(file.getFileName() + ".begun"), BegunFence::parse, BegunFence::text);
+        this.interruptedFences = new ConcurrentHashMap<>(begunFences.all());
     }
 
     /**
@@ -100,12 +103,10 @@ public final class IsolationGuard {
         Optional<Duration> contactAge = timeSinceLeaderContact.get();
         if (contactAge.isPresent()) {
             lastQuorumAt = contactAge.map(now::minus);
-            uncommittedFences.all().forEach(this::commitFence);
             if (!nextCheckAt.containsValue(Instant.MAX)) {
-                // Forget unconfirmed attempts. Otherwise, if an operator sets the server read-only in the meantime, a
-                // later isolation would record that as this node's fence.
-                unconfirmedFences.clear();
+                begunFences.all().forEach(this::settle);
             }
+            uncommittedFences.all().forEach(this::commitFence);
             return;
         }
         nextCheckAt.values().removeIf(now::isAfter);
@@ -199,23 +200,18 @@ public final class IsolationGuard {
                         || timeSinceLeaderContact.get().isPresent()) {
                     return;
                 }
-                unconfirmedFences.putIfAbsent(key, status.isSemiSyncSource());
+                if (!begunFences.all().containsKey(key) || interruptedFences.remove(key) != null) {
+                    begunFences.put(key, new BegunFence(services.tasks().instant(), status.isSemiSyncSource()));
+                }
                 setReadOnly(server, claim);
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
                         key,
                         dataCenter);
             }
-            Boolean hadSemiSync = unconfirmedFences.get(key);
-            if (hadSemiSync != null) {
-                uncommittedFences.put(
-                        key,
-                        new IsolationFence(
-                                server.readBinlogEnd()
-                                        .orElse(BinlogCoordinates.NONE)
-                                        .toString(),
-                                hadSemiSync));
-                unconfirmedFences.remove(key);
+            BegunFence begun = begunFences.all().get(key);
+            if (begun != null && !interruptedFences.containsKey(key)) {
+                recordFence(server, begun);
             }
         } catch (ServerException e) {
             LOG.warn(
@@ -224,6 +220,41 @@ public final class IsolationGuard {
                     key,
                     e.getMessage());
         }
+    }
+
+    private void recordFence(ServerGateway server, BegunFence begun) throws ServerException {
+        String binlogEnd = server.readBinlogEnd().orElse(BinlogCoordinates.NONE).toString();
+        uncommittedFences.put(server.key(), new IsolationFence(binlogEnd, begun.hadSemiSync()));
+        begunFences.remove(server.key(), begun);
+    }
+
+    /**
+     * Records a fence that a crash of this node has interrupted, and forgets any other attempt. Otherwise, if an operator sets
+     * the server read-only in the meantime, a later isolation would record that as this node's fence.
+     */
+    private void settle(InstanceKey key, BegunFence begun) {
+        if (!fencesBeingCommitted.add(key)) {
+            return;
+        }
+        services.tasks().execute(() -> {
+            try (ServerGateway server = services.gateways().withTimeout(key, PING_TIMEOUT)) {
+                Duration age = Duration.between(begun.at(), services.tasks().instant());
+                if (begun.equals(interruptedFences.get(key)) && age.compareTo(PendingUndo.TIME_LIMIT) < 0) {
+                    if (server.readStatus().isReadOnly() && server.uptime().compareTo(age) >= 0) {
+                        recordFence(server, begun);
+                    } else if (age.compareTo(READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
+                        // The earlier process's statement may still be waiting for a lock.
+                        return;
+                    }
+                }
+                begunFences.remove(key, begun);
+                interruptedFences.remove(key, begun);
+            } catch (ServerException e) {
+                LOG.debug("Failed to read {}, whose isolation fence was interrupted; retrying: {}", key, e.toString());
+            } finally {
+                fencesBeingCommitted.remove(key);
+            }
+        });
     }
 
     /** Reads the server if the reply is lost. An unrecorded fence would stay in place after the Raft quorum returns. */

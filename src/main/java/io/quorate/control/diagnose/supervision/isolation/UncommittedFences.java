@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.supervision.isolation;
 
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,23 +8,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The fences that this node has applied but could not yet commit to the Raft log, kept in a properties file. If the
+ * The fences that this node has begun or applied, but could not yet commit to the Raft log, kept in a properties file. If the
  * file is lost, the only effect is that a fenced primary is not made writable again automatically.
  */
-final class UncommittedFences {
+final class UncommittedFences<T> {
     private static final Logger LOG = LoggerFactory.getLogger(UncommittedFences.class);
 
     private final Path file;
     private final Properties fences = new Properties();
+    private final Function<String, Optional<T>> parser;
+    private final Function<T, String> formatter;
 
-    UncommittedFences(Path file) {
+    UncommittedFences(Path file, Function<String, Optional<T>> parser, Function<T, String> formatter) {
         this.file = file;
+        this.parser = parser;
+        this.formatter = formatter;
         if (Files.exists(file)) {
             try (InputStream in = Files.newInputStream(file)) {
                 fences.load(in);
@@ -39,22 +44,22 @@ final class UncommittedFences {
     }
 
     /** The uncommitted fences. Does not block. */
-    Map<InstanceKey, IsolationFence> all() {
-        Map<InstanceKey, IsolationFence> fencesByServer = new TreeMap<>();
+    Map<InstanceKey, T> all() {
+        Map<InstanceKey, T> fencesByServer = new TreeMap<>();
         fences.entrySet()
                 .forEach(entry -> InstanceKey.parse(entry.getKey().toString())
-                        .ifPresent(key -> fencesByServer.put(
-                                key, IsolationFence.parse(entry.getValue().toString()))));
+                        .ifPresent(key -> parser.apply(entry.getValue().toString())
+                                .ifPresent(fence -> fencesByServer.put(key, fence))));
         return fencesByServer;
     }
 
-    synchronized void put(InstanceKey server, IsolationFence fence) {
-        fences.setProperty(server.toString(), fence.text());
+    synchronized void put(InstanceKey server, T fence) {
+        fences.setProperty(server.toString(), formatter.apply(fence));
         save();
     }
 
-    synchronized void remove(InstanceKey server, IsolationFence fence) {
-        fences.remove(server.toString(), fence.text());
+    synchronized void remove(InstanceKey server, T fence) {
+        fences.remove(server.toString(), formatter.apply(fence));
         save();
     }
 

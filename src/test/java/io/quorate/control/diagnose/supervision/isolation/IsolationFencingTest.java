@@ -185,7 +185,8 @@ class IsolationFencingTest {
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
         servers.forChanges(PRIMARY, TestClaims.CLAIM).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
-        new UncommittedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
+        new UncommittedFences<>(fencesFile(), text -> Optional.of(IsolationFence.parse(text)), IsolationFence::text)
+                .put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         endPartitionAndRestartNode();
 
@@ -288,5 +289,20 @@ class IsolationFencingTest {
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
                 failure -> Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "16, false"})
+    void aFenceThatACrashOfTheNodeHasInterruptedIsReleasedUnlessItIsOld(int minutesLater, boolean isReleased) {
+        primary().failOn("readBinlogEnd", ProbeFailure.Kind.TIMEOUT);
+        isolatePrimary();
+        assertThat(primary().isWritable()).isFalse();
+        primary().stopFailing("readBinlogEnd");
+        now = now.plus(Duration.ofMinutes(minutesLater));
+
+        endPartitionAndRestartNode();
+
+        assertThat(primary().isWritable()).isEqualTo(isReleased);
+        assertThat(primary().calls().contains("setSemiSyncSource true")).isEqualTo(isReleased);
     }
 }
