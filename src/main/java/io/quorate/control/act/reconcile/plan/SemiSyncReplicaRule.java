@@ -14,6 +14,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ final class SemiSyncReplicaRule {
     /** The replicas that this server had as the primary, and that belong below its successor. */
     private static List<InstanceKey> replicasLeftBehind(ServerFacts facts, Topology cluster) {
         return cluster.replicasOf(facts.key()).stream()
-                .filter(replica -> !replica.isLastCheckValid())
+                .filter(replica -> !SemiSyncCluster.isConnected(replica))
                 .map(Member::key)
                 .filter(replica -> facts.statuses()
                         .of(replica)
