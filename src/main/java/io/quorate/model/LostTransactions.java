@@ -234,7 +234,7 @@ public final class LostTransactions {
         Observation observation = formerPrimary.observation();
         Optional<GtidSet> observedGtids = observation
                 .instance()
-                .filter(server -> !server.isReplica() && !isTaggedAsIntact(formerPrimary))
+                .filter(server -> !hasReplicatedSinceStart(server) && !isTaggedAsIntact(formerPrimary))
                 .filter(server -> observation
                         .lastChecked()
                         .flatMap(checkedAt -> failedAt.map(latestStartTime(server, checkedAt)::isAfter))
@@ -251,6 +251,12 @@ public final class LostTransactions {
                         .map(observed -> observed.getClass() == known.getClass() ? known.union(observed) : observed)
                         .orElse(known))
                 .or(() -> observedGtids);
+    }
+
+    private static boolean hasReplicatedSinceStart(Instance server) {
+        return server.isReplica()
+                && server.impairments().channelsNeverConnected().size()
+                        < server.channels().size();
     }
 
     /**

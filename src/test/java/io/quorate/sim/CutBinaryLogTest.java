@@ -92,8 +92,10 @@ class CutBinaryLogTest {
         });
     }
 
-    @Test
-    void aWriteDuringTheRejoinPreventsTheFetch() {
+    /** If only one commit was lost, the write takes its GTID, and nothing seems to be missing any more. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aWriteDuringTheRejoinPreventsTheFetch(int lostCommits) {
         run(script -> {
             Simulation sim = script.sim();
             Write last = failOverAfterTwoCommits(script);
@@ -102,7 +104,7 @@ class CutBinaryLogTest {
                             RoleChangeScript.on("db1", Statement.Kind.CHANGE_SOURCE),
                             () -> sim.faults().writeErrantTransaction("db1"));
 
-            sim.faults().restart("db1", /* isWritable= */ false, 2);
+            sim.faults().restart("db1", /* isWritable= */ false, lostCommits);
             sim.sleep(SEVERAL_PROBES.multipliedBy(3));
 
             assertThat(sim.server("db1").hasRowOf(last)).isFalse();

@@ -50,10 +50,12 @@ final class ServerView {
         cachedInstance = null;
     }
 
-    /** The start of the current binary log file. Empty on a read-only replica, where probes skip this value. */
+    /** The start of the current binary log file. Empty on a read-only replica, unless it is a MariaDB server that has never connected. */
     Optional<BinlogStart> binlogStart() {
         Binlog.File file = server.storage.binlog.currentFile();
-        return (server.commits.isReadOnly && server.channel.exists())
+        return (server.commits.isReadOnly
+                        && server.channel.exists()
+                        && (!version.isMariaDb() || server.channel.receiver.hasConnected))
                 ? Optional.empty()
                 : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet()));
     }

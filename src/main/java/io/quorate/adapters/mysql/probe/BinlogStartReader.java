@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * Reads a primary's {@link BinlogStart} once for each connection. It is read again if the server's binary logs were
- * reset, or if the server has been a replica in the meantime. Used by one thread at a time.
+ * reset, or if the server has been a replica in the meantime. A MariaDB channel that has never connected does not count, because an unfinished
+ * rejoin leaves one. Used by one thread at a time.
  */
 final class BinlogStartReader {
 
@@ -49,7 +50,8 @@ final class BinlogStartReader {
         Row variables = firstRow(results, ProbeQuery.VARIABLES);
         String file = firstRow(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
         boolean isReadOnlyReplica = variables.isReadOnly()
-                && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
+                && results.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream()
+                        .anyMatch(channel -> !version.isMariaDb() || !InstanceReader.hasNeverConnected(channel));
         if (cachedStart.isPresent() && (isReadOnlyReplica || wasReset(cachedStart.get(), file))) {
             // A former primary is often rebuilt. The cached value would then make later transactions look lost.
             reset();

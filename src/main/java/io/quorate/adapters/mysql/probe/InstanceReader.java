@@ -118,11 +118,15 @@ public final class InstanceReader {
     private static List<String> channelsNeverConnected(ProbeRows probe) {
         List<String> names = new ArrayList<>();
         for (Row row : probe.rows(ProbeQuery.CHANNELS)) {
-            if (row.textOrEmpty("source_server_id", "master_server_id").equals("0")) {
+            if (hasNeverConnected(row)) {
                 names.add(row.textOrEmpty("channel_name", "connection_name"));
             }
         }
         return names;
+    }
+
+    static boolean hasNeverConnected(Row channel) {
+        return channel.textOrEmpty("source_server_id", "master_server_id").equals("0");
     }
 
     /**
