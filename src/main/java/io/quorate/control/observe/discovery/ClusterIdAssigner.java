@@ -101,9 +101,23 @@ public final class ClusterIdAssigner {
         Stream<InstanceKey> attachedTargets = clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
                 .filter(member -> member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG)
-                        || isResetCandidate(state, member))
+                        || isResetCandidate(state, member)
+                        || isUnseenSuccessor(state, member))
                 .map(Member::key);
         return Stream.concat(beingReplaced, attachedTargets).collect(Collectors.toSet());
+    }
+
+    /** Whether the recorded primary still looks like a replica, because no probe has reached it since its promotion. */
+    private static boolean isUnseenSuccessor(ReplicatedState state, Member member) {
+        Instant seenAt = member.observation().lastSeen().orElse(Instant.MAX);
+        return !member.isLastCheckValid()
+                && member.isCoPrimary()
+                && state.clusters().findByName(member.key().toString()).isPresent()
+                && state.recoveries().involving(member.key()).stream()
+                        .filter(recovery -> recovery.kind().replacesPrimary()
+                                && recovery.successor().equals(Optional.of(member.key())))
+                        .anyMatch(recovery ->
+                                recovery.ended().filter(seenAt::isBefore).isPresent());
     }
 
     /** Such a server looks like a read-only primary, but is still a member of its cluster. */
