@@ -8,6 +8,7 @@ import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -273,10 +274,24 @@ public final class LastKnownTopology {
                         .filter(time -> Restarts.mayHaveStartedAfter(observation, time))
                         .isPresent();
         if (wasWritable) {
+            if (!isWritablePrimary(storedRecord)) {
+                tagRoleOfPromotion(key);
+            }
             String gtids = isWritablePrimary(storedRecord) ? storedRecord.executedGtids() : "";
             log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, gtids));
         }
         return wasWritable;
+    }
+
+    /** No probe has seen the semi-sync settings of a primary that restarted just after its promotion, but its acknowledgers imply them. */
+    private void tagRoleOfPromotion(InstanceKey key) {
+        Optional.ofNullable(log.state().metadata().tags().get(key))
+                .filter(tags -> !tags.containsKey(PrimaryRole.TAG))
+                .flatMap(Acknowledgers::inTags)
+                .filter(Acknowledgers::isGuaranteed)
+                .map(record -> new PrimaryRole(
+                        Optional.of(DurabilityPolicy.sourceSettings(record.count())), /* runsEvents= */ false))
+                .ifPresent(role -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, role.toTag())));
     }
 
     /** Whether the server is its cluster's recorded primary, and no other member has been promoted by hand. */
