@@ -79,7 +79,7 @@ public final class DurabilityRules {
                 || facts.reachableInstance(facts.key()).flatMap(Instance::group).isPresent()) {
             // A record that is no longer maintained would mislead a failover.
             return hasRecord && !isPrimaryInDoubt(facts.state(), facts.key())
-                    ? Optional.of(new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG))
+                    ? Optional.of(removeRecord(facts, topology, durability))
                     : Optional.empty();
         }
         return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
@@ -90,6 +90,17 @@ public final class DurabilityRules {
                                 cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
                         .nextStep()
                         .map(step -> repair(facts, cluster, step)));
+    }
+
+    /** Waits for newer probes of a co-primary, because the reset of a takeover's target may have come after its last one. */
+    private static ServerRepair removeRecord(ServerFacts facts, Topology topology, DurabilityPolicy durability) {
+        ServerRepair removal = new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG);
+        return durability.isManaged()
+                        && topology.member(facts.key())
+                                .filter(Member::isCoPrimary)
+                                .isPresent()
+                ? new ServerRepair.AfterGracePeriod(Acknowledgers.TAG, MAX_DELAY, removal)
+                : removal;
     }
 
     /**

@@ -90,8 +90,11 @@ class DurabilityRulesTest {
                 parse("db1 co-primary=db2; + db2 ACK"),
                 Map.of(DB1, parse(latest).member(DB1).orElseThrow().observation()));
 
-        assertThat(repair.filter(ServerRepair.RemoveTag.class::isInstance).isPresent())
+        assertThat(repair.filter(next -> next instanceof ServerRepair.AfterGracePeriod delayed
+                                && delayed.repair() instanceof ServerRepair.RemoveTag)
+                        .isPresent())
                 .isEqualTo(isRemoved);
+        assertThat(repair.filter(ServerRepair.RemoveTag.class::isInstance)).isEmpty();
     }
 
     @ParameterizedTest
