@@ -496,7 +496,7 @@ class ClusterConvergenceTest {
             longs = {
                 216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222,
                 1674540, 1702572, 1702871, 1704074, 1704485, 1713889, 1724066, 1730490, 1740286, 1741570, 1771473,
-                1790981, 1800834
+                1790981, 1800834, 1813744, 1821350
             })
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();

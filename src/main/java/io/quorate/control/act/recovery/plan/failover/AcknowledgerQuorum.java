@@ -88,10 +88,14 @@ public final class AcknowledgerQuorum {
                         .orElse(true);
     }
 
-    /** Whether too many members are in doubt, whichever replica is promoted. */
+    /** Whether too many members are in doubt, or a primary that was just demoted is missing, whichever replica is promoted. */
     boolean isOutOfReach(Measurement measurement) {
         return !doubts(key -> doubtFromProbes(key).or(() -> doubtFromMeasurement(key, measurement)))
-                .isEmpty();
+                        .isEmpty()
+                || !measurement
+                        .positions()
+                        .keySet()
+                        .containsAll(failure.takeovers().demotedPrimaries());
     }
 
     /**
