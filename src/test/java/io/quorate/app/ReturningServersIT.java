@@ -19,6 +19,10 @@ import io.quorate.demo.sandbox.TopologyBuilder;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,8 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,14 +94,27 @@ class ReturningServersIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4"})
-    void aLosslessPrimaryThatTruncatedAcknowledgedCommitsFetchesThemBack(ServerDistribution distribution) {
+    void aLosslessPrimaryThatTruncatedAcknowledgedCommitsFetchesThemBack(
+            ServerDistribution distribution, @TempDir Path earlierData) throws IOException {
         try (ThreeServerFixture cluster =
                 ThreeServerFixture.withLosslessDurability(distribution, TRUNCATE_AFTER_CRASH_OPTIONS)) {
             SandboxServer formerPrimary = cluster.originalPrimary;
             // InnoDB then keeps the record of its last commit in memory.
             formerPrimary.execute("SET GLOBAL innodb_flush_log_at_timeout = 2700");
+            // On tmpfs, the redo log is mapped into memory and a crash loses nothing, so earlier files stand in for the
+            // loss.
+            boolean isOnTmpfs =
+                    Files.getFileStore(formerPrimary.dataFolder()).type().equals("tmpfs");
+            if (isOnTmpfs) {
+                formerPrimary.pause();
+                copyFiles(formerPrimary.dataFolder(), earlierData);
+                formerPrimary.resume();
+            }
             cluster.rows.write(formerPrimary, 20);
             SandboxServer successor = cluster.failOver(formerPrimary);
+            if (isOnTmpfs) {
+                copyFiles(earlierData, formerPrimary.dataFolder());
+            }
             cluster.rows.write(successor, 5);
             cluster.fixture.operator().disableRecoveries();
             formerPrimary.start();
@@ -124,6 +143,16 @@ class ReturningServersIT {
                             .isPresent());
             assertThat(cluster.fixture.member(formerPrimary).annotations().tags())
                     .doesNotContainKey(ReplicationGap.TAG);
+        }
+    }
+
+    private static void copyFiles(Path from, Path to) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                Path target = to.resolve(from.relativize(file));
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+            }
         }
     }
 
