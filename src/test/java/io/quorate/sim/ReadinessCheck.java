@@ -94,6 +94,17 @@ final class ReadinessCheck {
                 forecast.obstacle().isPresent() ? Coverage.REFUSAL_FORECAST_CHECKED : Coverage.READINESS_CHECKED);
     }
 
+    /** Whether a failover without a successor blocked recoveries at the forecast, and that block ended by itself. */
+    private boolean hasShortBlockEndedBefore(RecoveryRecord failover) {
+        return cluster.checked().recoveries().stream()
+                .filter(earlier -> earlier.kind() == RecoveryKind.PRIMARY
+                        && earlier.successor().isEmpty())
+                .flatMap(earlier -> earlier.ended().stream())
+                .map(end -> end.plus(RecoveryRecord.SHORT_BLOCK_PERIOD))
+                .anyMatch(blockEnd -> Invariants.toSimulatedNanos(blockEnd) > forecastAtNanos
+                        && !failover.startedAt().isBefore(blockEnd));
+    }
+
     /** The failovers since the forecast. */
     private Stream<RecoveryRecord> failovers() {
         return cluster.checked().recoveries().stream()
@@ -154,6 +165,7 @@ final class ReadinessCheck {
             return failovers()
                     .filter(recovery -> recovery.acknowledgement().isEmpty())
                     .findFirst()
+                    .filter(recovery -> !hasShortBlockEndedBefore(recovery))
                     .filter(recovery ->
                             forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy && !hasFreshLeader)
                     .filter(recovery -> forecast.successor().isEmpty()
