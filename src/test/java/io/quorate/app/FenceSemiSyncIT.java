@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -13,15 +14,21 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.demo.sandbox.TestServers;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** MariaDB ends the semi-sync wait of a whole commit group when one of its sessions is killed. */
 class FenceSemiSyncIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;
 
+    /** MariaDB ends the semi-sync wait of a whole commit group when one of its sessions is killed. */
     @Test
     void aFenceAcknowledgesNoWaitingCommit() throws ServerException {
         try (SandboxServer primary = TestServers.sandbox(MARIADB)
@@ -39,17 +46,49 @@ class FenceSemiSyncIT {
                     .until(() -> primary.queryOne(waitingWriters).orElseThrow().equals("1"));
             long rows = writers.acknowledgedRows();
 
-            ForcedReadOnly.set(
-                    first,
-                    second,
-                    /* superReadOnly= */ true,
-                    Duration.ofSeconds(30),
-                    new ThreadTasks(task -> new Thread(task).start(), InstantSource.system()));
+            fence(first, second, Duration.ofSeconds(30));
 
             assertThat(primary.reportsReadOnly()).isTrue();
             first.clients().disconnect();
             awaitThat("every client has its reply").until(writers::haveAllFailed);
             assertThat(writers.acknowledgedRows()).isEqualTo(rows);
+            assertThat(first.probe().semiSync().sourceActive()).isTrue();
         }
+    }
+
+    /** The fence spares the sessions of its own account, so a table lock of that account outlasts the statement. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
+    void commitsStillWaitAfterAFenceHasFailed(ServerDistribution distribution) throws ServerException, SQLException {
+        try (SandboxServer primary = TestServers.sandbox(distribution)
+                        .start(ServerSpec.of(distribution).with(LosslessSemiSync.options(distribution)));
+                ServerWriter first = MySqlFixture.operationsGateway(primary.key());
+                ServerWriter second = MySqlFixture.operationsGateway(primary.key());
+                Connection holder = DriverManager.getConnection(
+                        "jdbc:mysql://" + primary.key() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true",
+                        "quorate",
+                        "quorate");
+                Statement statement = holder.createStatement()) {
+            primary.execute(
+                    "CREATE DATABASE shop", "CREATE TABLE shop.stock (id INT)", "GRANT ALL ON shop.* TO quorate@'%'");
+            LosslessSemiSync.setSourceEnabled(primary, true);
+            statement.execute("USE shop");
+            statement.execute("LOCK TABLES stock WRITE");
+
+            assertThatThrownBy(() -> fence(first, second, Duration.ofSeconds(2)))
+                    .isInstanceOf(ServerException.class);
+
+            assertThat(primary.reportsReadOnly()).isFalse();
+            assertThat(first.probe().semiSync().sourceActive()).isTrue();
+        }
+    }
+
+    private static void fence(ServerWriter first, ServerWriter second, Duration limit) throws ServerException {
+        ForcedReadOnly.set(
+                first,
+                second,
+                /* superReadOnly= */ true,
+                limit,
+                new ThreadTasks(task -> new Thread(task).start(), InstantSource.system()));
     }
 }

@@ -183,7 +183,7 @@ final class StatementChecks implements SimRaft.Listener {
             case MAKE_WRITABLE -> isRollback && statement.server().source().isEmpty();
             case KILL_CLIENTS -> isSettingReadOnly && statement.server().isSetReadOnlyPending();
             case SET_SEMI_SYNC ->
-                isRollback || (isSettingReadOnly && statement.text().endsWith("source_enabled = false"));
+                isRollback || (isSettingReadOnly && statement.text().contains("source_enabled = "));
             case START_REPLICATION, STOP_REPLICATION -> isReconnect || isRollback;
             case SET_NET_TIMEOUT ->
                 isReconnect || statement.server().isNetTimeoutLowered() || !lowersNetTimeout(statement);

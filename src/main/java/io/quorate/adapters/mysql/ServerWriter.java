@@ -100,6 +100,11 @@ public interface ServerWriter extends ServerGateway {
      */
     void setSemiSyncSource(boolean enabled) throws ServerException;
 
+    /** False without the plugin. An implementation may answer while hung commits block a probe. */
+    default boolean isSemiSyncSourceEnabled() throws ServerException {
+        return probe().semiSync().sourceEnabled();
+    }
+
     /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */
     void setSemiSyncReplica(boolean enabled) throws ServerException;
 

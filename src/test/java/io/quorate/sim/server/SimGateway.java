@@ -325,6 +325,11 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
+    public boolean isSemiSyncSourceEnabled() throws ServerException {
+        return connection.read(server -> server.commits.isSemiSyncEnabled);
+    }
+
+    @Override
     public void setSemiSyncReplica(boolean enabled) throws ServerException {
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC,

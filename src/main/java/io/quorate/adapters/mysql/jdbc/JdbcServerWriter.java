@@ -158,6 +158,11 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
+    public boolean isSemiSyncSourceEnabled() throws ServerException {
+        return call(callTimeout, commands::isSemiSyncSourceEnabled);
+    }
+
+    @Override
     public void setSemiSyncReplica(boolean enabled) throws ServerException {
         call(callTimeout, connection -> {
             commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);

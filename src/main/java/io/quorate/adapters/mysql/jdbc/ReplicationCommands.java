@@ -319,6 +319,17 @@ public final class ReplicationCommands {
         session.query(Statements.setGlobal(name, enabled));
     }
 
+    boolean isSemiSyncSourceEnabled(Session session) throws SQLException {
+        ServerProfile profile = probeScript.loadProfile(session);
+        if (!profile.has(profile.semiSyncSourceVariable())) {
+            profile = probeScript.reloadProfile(session);
+        }
+        String name = profile.semiSyncSourceVariable();
+        return profile.has(name)
+                && session.query("SELECT @@global." + name + " AS enabled").stream()
+                        .anyMatch(row -> row.isYes("enabled"));
+    }
+
     /**
      * The statement that installs the plugin for this variable, for use in an error message. Plugin and variable were
      * renamed in 8.0.26. The statement uses double quotes because orchestrator-client drops single quotes from

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Disconnect all clients. In MySQL the commit of a killed connection keeps waiting. In MariaDB it finishes
  *       together with its commit group, so that connection is killed last.
  *   <li>Disable semi-sync. The commits finish, and no client receives the result.
+ *   <li>Enable semi-sync again. If a stalled disk or a lock makes the statement fail, nothing else stops the next commits.
  * </ol>
  *
  * <p>Observed with MySQL 9.7 and MariaDB 11.4.
@@ -29,6 +31,8 @@ public final class ForcedReadOnly {
     /** Long enough for {@code read_only} to take effect if nothing blocks it. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(1);
+
     private final ServerWriter secondConnection;
     private final Tasks tasks;
 
@@ -39,7 +43,10 @@ public final class ForcedReadOnly {
      */
     private final Deadline deadline;
 
-    private volatile boolean hasStatementEnded;
+    private final CompletableFuture<Boolean> statementEnded = new CompletableFuture<>();
+
+    /** Incomplete while semi-sync may be disabled. */
+    private volatile CompletableFuture<Boolean> releaseEnded = CompletableFuture.completedFuture(true);
 
     private ForcedReadOnly(ServerWriter secondConnection, Tasks tasks, Deadline deadline) {
         this.secondConnection = secondConnection;
@@ -62,7 +69,8 @@ public final class ForcedReadOnly {
         try {
             connection.setReadOnly(true, superReadOnly, limit);
         } finally {
-            forcedReadOnly.hasStatementEnded = true;
+            forcedReadOnly.statementEnded.complete(true);
+            tasks.waitFor(forcedReadOnly.releaseEnded, RESTORE_TIMEOUT);
         }
     }
 
@@ -70,8 +78,8 @@ public final class ForcedReadOnly {
         try {
             if (mayReleaseCommits() && secondConnection.clients().isSetReadOnlyPending()) {
                 secondConnection.clients().disconnect();
-                if (mayReleaseCommits()) {
-                    secondConnection.setSemiSyncSource(false);
+                if (secondConnection.isSemiSyncSourceEnabled()) {
+                    suspendSemiSync();
                 }
             }
         } catch (ServerException e) {
@@ -87,7 +95,24 @@ public final class ForcedReadOnly {
         }
     }
 
+    private void suspendSemiSync() throws ServerException {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        releaseEnded = ended;
+        try {
+            if (mayReleaseCommits()) {
+                try {
+                    secondConnection.setSemiSyncSource(false);
+                    tasks.waitFor(statementEnded, deadline.remaining());
+                } finally {
+                    secondConnection.setSemiSyncSource(true);
+                }
+            }
+        } finally {
+            ended.complete(true);
+        }
+    }
+
     private boolean mayReleaseCommits() {
-        return !hasStatementEnded && !deadline.isExpired();
+        return !statementEnded.isDone() && !deadline.isExpired();
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.model.ReservedTags;
  * {@code isolation-fence} tag.
  *
  * @param binlogEnd where the server's binary log ended; any later write or restart makes this record obsolete
- * @param hadSemiSync whether the source side of semi-sync was enabled; fencing disables it to release the
+ * @param hadSemiSync whether the source side of semi-sync was enabled; fencing suspends it to release the
  *     commits that are waiting for an acknowledgement
  */
 public record IsolationFence(String binlogEnd, boolean hadSemiSync) {

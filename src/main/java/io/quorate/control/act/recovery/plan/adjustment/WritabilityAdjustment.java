@@ -76,7 +76,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
             }
         }
         if (instance.isReadOnly() && roleBeforeRestart.isEmpty() && mayBeFencedInIsolation(planContext)) {
-            return refusal(key + " may have been fenced by a node without a quorum, which also disables semi-sync;"
+            return refusal(key + " may have been fenced by a node without a quorum, which also suspends semi-sync;"
                     + " the leader restores both settings when it ends that fence");
         }
         if (instance.isReplica()) {

@@ -288,7 +288,7 @@ final class LivePrimary {
         return result.interruption();
     }
 
-    /** Setting a returned primary read-only also disables its semi-sync if commits are waiting. */
+    /** Setting a returned primary read-only suspends its semi-sync if commits are waiting, and may fail to restore it. */
     private Optional<String> recordLateReturn(PausedWrites writes) {
         Member primary = request.topology().member(state.failure.failed()).orElse(null);
         if (!state.hasPrimaryReturnedLate || primary == null) {
