@@ -1,13 +1,14 @@
 package io.quorate.model;
 
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncVerdict;
 import java.util.Optional;
 
 /**
  * The record that a failed primary's commits waited for replicas up to its failure. Stored in a tag of that server. A
  * failover that loses nothing then shows that no client saw its remaining transactions succeed.
  *
- * @param binlogFile the file that the primary was writing at its last probe
+ * @param binlogFile the last file that the primary was seen to write
  */
 public record LosslessEnd(String binlogFile) {
 
@@ -18,16 +19,31 @@ public record LosslessEnd(String binlogFile) {
     }
 
     /**
-     * Whether the returned server wrote these transactions before its failure. Each start begins a new file, so a later
-     * file than the next one leaves room for a time in which the server took writes without semi-sync.
+     * Whether commits waited for replicas when the returned server wrote these transactions. Each start begins a new file, so a
+     * later file than the next one leaves room for a time in which the server took writes without semi-sync.
      */
     public boolean covers(GtidSet transactions, Instance returned) {
-        return returned.gtid()
-                .binlogStart()
-                .filter(start -> isFollowedBy(start.file()))
-                .filter(start -> start.previousGtids().getClass() == transactions.getClass()
-                        && start.previousGtids().contains(transactions))
-                .isPresent();
+        return continuesOn(returned)
+                || returned.gtid()
+                        .binlogStart()
+                        .filter(start -> isFollowedBy(start.file()))
+                        .filter(start -> start.previousGtids().getClass() == transactions.getClass()
+                                && start.previousGtids().contains(transactions))
+                        .isPresent();
+    }
+
+    /** Whether the server has not restarted since its failure, and its commits still wait for replicas. */
+    public boolean continuesOn(Instance returned) {
+        return isWrittenBy(returned) && SemiSyncVerdict.of(returned).guaranteedCount() > 0;
+    }
+
+    /** Whether the server has given up semi-sync without a restart, so that clients may have seen commits succeed. */
+    public boolean isRefutedBy(Instance returned) {
+        return isWrittenBy(returned) && !continuesOn(returned);
+    }
+
+    private boolean isWrittenBy(Instance server) {
+        return server.binaryLog().coordinates().file().equals(binlogFile);
     }
 
     /** Whether the server's first start after its failure has begun this file. */

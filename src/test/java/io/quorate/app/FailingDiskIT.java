@@ -46,6 +46,29 @@ class FailingDiskIT {
         }
     }
 
+    /** The fence ends the wait for space, and MariaDB keeps the GTIDs of the commits that fail. */
+    @Tag("long")
+    @Test
+    void theAdvisedRebuildNeedsNoExportOfCommitsThatWereNeverLogged(@TempDir Path exports) {
+        Map<String, ?> settings = Map.of(
+                "ErrantTransactionsDirectory",
+                exports.toString(),
+                "CopyProcesses",
+                List.of("touch " + exports.resolve("copied") + "; false"));
+        try (FailingDisk disk =
+                FailingDisk.start(ServerDistribution.MARIADB_10_11, "primary", Fault.FULL_LOGS, settings)) {
+            disk.failAndAwaitFailover();
+            disk.awaitFinding("unacknowledged_transactions", "info");
+
+            InProcessClient.Result rebuild = new InProcessClient(
+                            disk.fixture.cluster.operator().uri())
+                    .run("rebuild " + disk.primary.key() + " --erase");
+
+            FailoverFixture.awaitThat("the copy hook runs: " + rebuild.output())
+                    .until(() -> Files.exists(exports.resolve("copied")));
+        }
+    }
+
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})

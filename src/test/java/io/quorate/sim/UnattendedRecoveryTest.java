@@ -252,6 +252,59 @@ class UnattendedRecoveryTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "MYSQL, false, false", "MARIADB, false, false",
+        "MYSQL, false, true", "MARIADB, false, true",
+        "MYSQL, true, false", "MARIADB, true, false",
+        "MYSQL, true, true", "MARIADB, true, true"
+    })
+    void theCommitsOfAPrimaryThatWasCutOffAreUnacknowledgedUnlessItsSemiSyncWasDisabled(
+            Flavor flavor, boolean isDisabled, boolean restartsAfterFence) {
+        run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
+            sim.sleep(Duration.ofSeconds(40));
+            if (isDisabled) {
+                sim.server("db1").disableSemiSyncSource();
+            }
+
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+            if (restartsAfterFence) {
+                script.restart("db1", /* isWritable= */ false, 0);
+                sim.sleep(SEVERAL_PROBES);
+            }
+
+            assertThat(waiting.isAcknowledged()).isEqualTo(isDisabled);
+            assertThat(warnings(sim, "db2")).contains(FindingCode.ERRANT_TRANSACTIONS);
+            assertThat(findings(sim, "db2").anyMatch(finding -> finding.is(FindingCode.UNACKNOWLEDGED_TRANSACTIONS)))
+                    .isEqualTo(!isDisabled);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaThatWasUnreachableInTheFailoverMayHaveAcknowledgedCommits(Flavor flavor) {
+        run(flavor, List.of("", "", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.faults().beginOutage("db3", Faults.Outage.ISOLATE);
+            sim.sleep(Duration.ofMinutes(2));
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
+            sim.sleep(Duration.ofSeconds(40));
+            sim.network().heal("db1", "db3");
+            sim.sleep(Duration.ofMinutes(3));
+
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(waiting.isAcknowledged()).isTrue();
+            assertThat(findings(sim, "db2")).noneMatch(finding -> finding.is(FindingCode.UNACKNOWLEDGED_TRANSACTIONS));
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"MYSQL, false, true", "MARIADB, true, true", "MARIADB, false, false"})
     void aRebuildIsAdvisedWhereItCanRun(Flavor flavor, boolean hasCopyHook, boolean isAdvised) {
         Consumer<Simulation> settings = hasCopyHook ? SimCopyHook::installTrusting : sim -> {};

@@ -55,13 +55,14 @@ final class UnacknowledgedTransactions {
                         rebuild));
     }
 
+    /** A replica that the failover left behind may have acknowledged commits afterwards. */
     private static boolean wasReplacedWithoutLoss(ClusterFacts facts, LeftBehindServers.Server server) {
         return server.status()
                 .flatMap(status -> facts.history().recovery(status.recoveryUid()))
                 .filter(failover -> failover.kind() == RecoveryKind.PRIMARY
                         && failover.failure().key().equals(server.member().key()))
                 .flatMap(RecoveryRecord::result)
-                .filter(RecoveryRecord.Result::isSuccessful)
+                .filter(result -> result.isSuccessful() && result.lostReplicas().isEmpty())
                 .isPresent();
     }
 }

@@ -35,7 +35,6 @@ final class ProductionRound {
 
     private static final Duration RETURN_LIMIT = Duration.ofMinutes(3);
     private static final int CLIENTS = 8;
-    private static final String DISCARD_OPTION = " --discard-errant";
 
     private final ProductionHosts hosts;
     private final Random random;
@@ -214,9 +213,10 @@ final class ProductionRound {
             List<JsonNode> findings = findings();
             Optional<JsonNode> errant = withCode(findings, "errant_transactions");
             if (errant.isPresent()) {
-                repair(
-                        errant.get(),
-                        withCode(findings, "unacknowledged_transactions").isPresent());
+                assertThat(withCode(findings, "unacknowledged_transactions"))
+                        .as("the proof for %s", errant.get())
+                        .isPresent();
+                rebuildAsAdvised(errant.get());
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
                     && replicatingCount() == SERVERS.size() - 1
                     && client("readiness shop").status() == 0) {
@@ -256,21 +256,14 @@ final class ProductionRound {
         return reply.status() == 0 ? new ObjectMapper().readTree(reply.output()).findParents("code") : List.of();
     }
 
-    /** @param isProven whether Quorate has shown that no client saw the transactions succeed */
-    private void repair(JsonNode finding, boolean isProven) throws IOException, InterruptedException {
+    private void rebuildAsAdvised(JsonNode finding) throws IOException, InterruptedException {
+        String command = finding.findValue("command").asText();
         String server = SERVERS.stream()
-                .filter(name -> finding.path("message").asText().contains(name + ".example.com"))
+                .filter(name -> command.contains(name + ".example.com"))
                 .findFirst()
                 .orElseThrow();
-        help += "; " + server + " rebuilt " + (isProven ? "as advised" : "without proof");
-        Commands.Outcome outcome =
-                rebuild(server, isProven ? finding.findValue("command").asText() : rebuildCommand(server));
-        if (!isProven && outcome.status() != 0 && outcome.output().contains(DISCARD_OPTION)) {
-            // On a full disk, MariaDB assigns GTIDs to transactions that it then fails to log.
-            outcome = rebuild(server, rebuildCommand(server) + DISCARD_OPTION);
-            help += ", with" + DISCARD_OPTION;
-        }
-        requireSuccess(outcome);
+        help += "; " + server + " rebuilt as advised";
+        requireSuccess(rebuild(server, command));
     }
 
     private static String rebuildCommand(String server) {

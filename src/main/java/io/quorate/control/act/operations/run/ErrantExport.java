@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -46,6 +47,16 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
      * @param elsewhere the GTIDs of the server's future source; on MariaDB, the wanted transactions start after them
      */
     public Result save(Path directory, GtidSet wanted, GtidSet elsewhere) throws IOException, ServerException {
+        return save(directory, wanted, elsewhere, OptionalLong.empty());
+    }
+
+    /**
+     * MariaDB keeps the GTID of a commit that it has failed to log and has rolled back, for example on a full disk.
+     *
+     * @param loggingServerId the server's ID, if it is known to have logged each of its own commits
+     */
+    Result save(Path directory, GtidSet wanted, GtidSet elsewhere, OptionalLong loggingServerId)
+            throws IOException, ServerException {
         List<BinaryLogFile> files = listFiles();
         try (ExportFile file = new ExportFile(directory, server)) {
             ExportSelection selection = ExportSelection.of(wanted, elsewhere);
@@ -60,6 +71,11 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
                     selection = ExportSelection.of(wanted, elsewhere);
                     copy = copy(file, start, selection, otherParts);
                 }
+            }
+            if (loggingServerId.isPresent()
+                    && selection instanceof ExportSelection.MariaDb mariaDb
+                    && isReadToEnd(copy.sourceCoordinates(), files)) {
+                mariaDb.dropUnloggedOf(loggingServerId.getAsLong());
             }
             GtidSet missing = selection.missing(previousGtids(first)).union(copy.damaged());
             return new Result(file.publish(missing.isEmpty() ? ".binlog" : ".incomplete.binlog"), missing);
@@ -86,7 +102,9 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
                 copy = BinlogCopy.ofEverything(file.channel(), otherParts, named::markSaved);
                 fill(copy, first, () -> false);
             }
-            requireReadToEnd(copy.sourceCoordinates(), files);
+            if (!isReadToEnd(copy.sourceCoordinates(), files)) {
+                throw new IOException(server + " stopped sending its binary logs at " + copy.sourceCoordinates());
+            }
             return new Result(
                     file.publish(".all.binlog"),
                     purged.union(named.missing(purged)).union(copy.damaged()));
@@ -182,17 +200,13 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
     }
 
     /** A server that shuts down, or whose dump thread is killed, can end the stream without an error. */
-    private void requireReadToEnd(BinlogCoordinates reached, List<BinaryLogFile> files)
-            throws IOException, ServerException {
+    private boolean isReadToEnd(BinlogCoordinates reached, List<BinaryLogFile> files) throws ServerException {
         BinaryLogFile last = files.get(files.size() - 1);
-        boolean isAtEnd = reached.file().equals(last.name())
+        return reached.file().equals(last.name())
                 // The listed size of an encrypted MySQL file includes a header that positions do not count.
                 ? reached.position() >= last.bytes()
                         || logs.events(reached, "", 1).isEmpty()
                 : !reached.file().isEmpty()
                         && files.stream().noneMatch(file -> file.name().equals(reached.file()));
-        if (!isAtEnd) {
-            throw new IOException(server + " stopped sending its binary logs at " + reached);
-        }
     }
 }

@@ -95,6 +95,11 @@ sealed interface ExportSelection {
             unsaved.removeAll(lastGtids(gtid));
         }
 
+        /** Call once the binary logs have been read to their end. Purged transactions still count as missing. */
+        void dropUnloggedOf(long serverId) {
+            unsaved.removeIf(gtid -> gtid.server() == serverId);
+        }
+
         @Override
         public GtidSet missing(GtidSet purged) {
             return MariaDbGtidSet.of(unsaved).union(wantedOf(purged));

@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -21,6 +22,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +56,9 @@ record UniqueTransactionExport(
         GtidSet elsewhere =
                 facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
         ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
-        ErrantExport.Result result =
-                unique.hasDiverged() ? export.saveAll(directory) : export.save(directory, unique.gtids(), elsewhere);
+        ErrantExport.Result result = unique.hasDiverged()
+                ? export.saveAll(directory)
+                : export.save(directory, unique.gtids(), elsewhere, loggingServerId());
         GtidSet missing = unique.hasDiverged() ? possiblyUnique(result.missing()) : result.missing();
         String location = result.file().toAbsolutePath() + " on " + services.node();
         if (!missing.isEmpty()) {
@@ -63,6 +66,18 @@ record UniqueTransactionExport(
         }
         LOG.warn("Exported the errant transactions of {} to {}", server, result.file());
         return Checked.of(location);
+    }
+
+    /** A commit that waits for a replica has been logged. */
+    private OptionalLong loggingServerId() {
+        Instance server = facts.server();
+        return facts.context()
+                        .member(server.key())
+                        .flatMap(LosslessEnd::of)
+                        .filter(end -> end.continuesOn(server))
+                        .isPresent()
+                ? OptionalLong.of(server.serverId())
+                : OptionalLong.empty();
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
 import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
@@ -20,14 +21,17 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.RequiredGtids;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +39,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The changes to the replicated state after a promotion: the cluster's new name, its key-value entries and domain, and
@@ -72,12 +77,24 @@ public final class PromotionChanges {
                                 .filter(Acknowledgers::isGuaranteed)
                                 .isPresent()
                         && SemiSyncVerdict.of(server).guaranteedCount() > 0)
-                .map(server -> server.binaryLog().coordinates().file())
-                .filter(file -> !file.isEmpty());
+                .flatMap(this::lastBinlogFile);
         return binlogFile
                 .<Change>map(file -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, file))
                 .or(() -> LosslessEnd.of(failed)
                         .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
+    }
+
+    /** Hung commits block the query for the primary's own position. */
+    private Optional<String> lastBinlogFile(Instance primary) {
+        Stream<BinlogCoordinates> received = request.topology().replicasOf(primary.key()).stream()
+                .filter(replica -> SemiSyncCluster.semiSync(replica).mayAcknowledge())
+                .flatMap(replica -> replica.channel().stream())
+                .map(ReplicationChannel::readCoordinates);
+        return Optional.of(primary.binaryLog().coordinates())
+                .filter(own -> !own.isEmpty())
+                .or(() -> received.max(Comparator.naturalOrder()))
+                .map(BinlogCoordinates::file)
+                .filter(file -> !file.isEmpty());
     }
 
     /**

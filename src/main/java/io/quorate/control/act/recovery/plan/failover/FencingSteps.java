@@ -24,7 +24,8 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
     /**
      * Fences a server that may be writable; empty if the policy leaves that to hooks. The server is set read-only, then
      * its clients are disconnected so that they look for the new primary. Commits that wait for a semi-sync
-     * acknowledgement are released last, when no client is left to see them succeed.
+     * acknowledgement are released last, when no client is left to see them succeed. A lossless primary keeps semi-sync,
+     * which shows that it has acknowledged nothing since its failure.
      */
     public Plan fence(InstanceKey server) {
         if (!policy.promotion().appliesMySqlPromotion()) {
@@ -34,7 +35,7 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
         steps.add(new Step.SetReadOnly(
                 server, /* readOnly= */ true, /* superReadOnly= */ true, FENCING_TIMEOUT, /* isForced= */ true));
         steps.add(new ClientStep.DisconnectClients(server));
-        if (isSemiSyncSource(server)) {
+        if (isSemiSyncSource(server) && !policy.durability().isLossless()) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
         failure.topology()
