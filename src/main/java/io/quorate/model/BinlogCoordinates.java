@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import java.util.Comparator;
+import java.util.Locale;
 
 /**
  * A position in a server's binary or relay logs. Coordinates are ordered by base name, file number and offset, so
@@ -47,6 +48,11 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
         boolean isNumber =
                 !digits.isEmpty() && digits.length() <= 18 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         return isNumber ? Long.parseLong(digits) : 0;
+    }
+
+    /** The name of the file that a rotation or a restart begins. */
+    public String nextFile() {
+        return String.format(Locale.ROOT, "%s.%06d", baseName(), fileNumber() + 1);
     }
 
     /** Whether these coordinates are later than the given ones and have the same kind and base name. */

@@ -28,7 +28,7 @@ public final class LostTransactions {
 
     /**
      * The tag set on a primary that has restarted during its failover with every transaction that its replicas had received.
-     * Its value is the {@link BinlogStart#id()} of that restart.
+     * Its value is the {@link BinlogStart#id()} of that restart. A failover that sets the primary read-only stores it in advance.
      */
     public static final String INTACT_TAG = "intact-restart";
 

@@ -173,13 +173,4 @@ class ExpectedFailuresTest {
             assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
         });
     }
-
-    /** The failover has read the primary's last GTIDs, which could show that the restart lost nothing. */
-    @Test
-    void aRestartDuringAForcedFailoverStillLooksLikeALossIfAReplicaRestartsToo() {
-        assertThat(Scenario.run(Plan.draw(1833792), 2).failure())
-                .get()
-                .asString()
-                .contains("WHOLE: the sound server b1");
-    }
 }

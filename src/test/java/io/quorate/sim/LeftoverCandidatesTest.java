@@ -582,6 +582,31 @@ class LeftoverCandidatesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"MYSQL, 0", "MYSQL, 1", "MARIADB, 0", "MARIADB, 1"})
+    void theLastGtidsOfAForcedFailoverShowWhetherALaterRestartLostCommits(Flavor flavor, int lostCommits) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            script.start();
+            script.commit("db1");
+            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                script.restart("db1", /* isWritable= */ true, lostCommits);
+                var unused = sim.network().addClient("late").write(sim.server("db1"));
+                sim.faults().runAfter(Duration.ofMillis(1), () -> script.restart("db2", /* isWritable= */ false, 0));
+            });
+
+            sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(300), values -> true);
+
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").isReplicating()).isEqualTo(lostCommits == 0);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"MYSQL, true", "MYSQL, false", "MARIADB, true"})
     void anUnreachableReplicaLeavesThatRestartInDoubtUnlessThePrimarySyncsItsCommits(Flavor flavor, boolean syncs) {
         RoleChangeScript.run(flavor, script -> {

@@ -1,11 +1,15 @@
 package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.Restarts;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -56,5 +60,36 @@ public record LastWrites(
                 primary.instance().flatMap(instance -> instance.gtid().purged());
         return executed.map(executedGtids -> purged.map(executedGtids::subtract).orElse(executedGtids))
                 .map(ReplicationProgress.Transactions::new);
+    }
+
+    /**
+     * How the next binary log of a read-only primary begins if a restart loses nothing. Empty if an earlier restart may have lost
+     * transactions that a replica holds.
+     */
+    public Optional<BinlogStart> startAfterIntactRestart(Member primary, List<Member> replicas) {
+        Instance server = primary.instance().orElse(null);
+        GtidSet gtids = executed.orElse(null);
+        if (server == null
+                || gtids == null
+                || !replicas.stream().allMatch(replica -> holdsNoMoreThan(gtids, replica, primary))) {
+            return Optional.empty();
+        }
+        return binlogEnd
+                .filter(end -> !end.isEmpty()
+                        && end.file().equals(server.binaryLog().coordinates().file()))
+                .map(end -> new BinlogStart(end.nextFile(), gtids));
+    }
+
+    private static boolean holdsNoMoreThan(GtidSet gtids, Member replica, Member primary) {
+        Instance server = primary.instance().orElseThrow();
+        return replica.observation()
+                        .lastSeen()
+                        .filter(seenAt -> !Restarts.mayHaveStartedAfter(primary.observation(), seenAt))
+                        .isPresent()
+                && replica.instance()
+                        .flatMap(LostTransactions::receivedGtids)
+                        .filter(received -> LostTransactions.missingFrom(gtids, server, received)
+                                .isEmpty())
+                        .isPresent();
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
@@ -143,6 +144,18 @@ final class LivePrimary {
                 context.record(warning);
             }
         }
+    }
+
+    /** Probes cannot judge a later restart if a replica fetches the server's new commits first. */
+    void recordIntactRestart() {
+        PrimaryFailure failure = state.failure;
+        Member primary = failure.topology().member(failure.failed()).orElseThrow();
+        failure.finalWrites()
+                .filter(writes -> hasConfirmedReadOnly && !LostTransactions.isTaggedAsIntact(primary))
+                .flatMap(writes -> writes.startAfterIntactRestart(
+                        primary, failure.topology().serversBelow(primary.key())))
+                .ifPresent(start -> context.propose(
+                        List.of(new MetadataChange.PutTag(primary.key(), LostTransactions.INTACT_TAG, start.id()))));
     }
 
     /** For a resumed promotion: the first attempt may have failed to stop the writes, or the primary may have restarted. */

@@ -212,6 +212,7 @@ public final class PrimaryFailover implements Procedure {
         if (request.primaryMayBeRunning()) {
             livePrimary.stopWrites();
             state.failure = new LastCommitWait(context, planner).await(state.failure, livePrimary.hasStoppedWrites());
+            livePrimary.recordIntactRestart();
         }
     }
 
