@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -483,6 +484,27 @@ class ErasureTest {
             stranger.setReadOnly(true);
 
             assertNeverErased(sim, stranger);
+        });
+    }
+
+    @Test
+    void aCopyIsFinishedIfTheLeaderIsCutOffAsTheHooksEnd() {
+        run(Flavor.MARIADB, (sim, operator) -> {
+            AtomicBoolean isFirstTransfer = new AtomicBoolean(true);
+            SimCopyHook.installShipped(sim, Duration.ofMillis(100), target -> {
+                if (isFirstTransfer.getAndSet(false)) {
+                    sim.faults().isolateLeader(Duration.ofSeconds(10));
+                }
+            });
+            start(sim, "db2", "db3");
+            stop(sim, "db3");
+
+            operator.rebuild("db3", "db1", Consent.DISCARD);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(sim.server("db3").isReplicating()).isTrue();
+            assertThat(sim.tags("db3")).doesNotContainKey(PendingCopy.TAG);
+            assertThat(SimCloning.erasures(sim.server("db3"))).isOne();
         });
     }
 

@@ -153,13 +153,12 @@ record CopyPreparation(
         }
         ServerWriter server = writers.to(operation.server());
         server.close();
-        return server.readStatus()
-                        .executed()
-                        .filter(copy::hasDonorsTransactions)
-                        .isPresent()
-                ? Optional.empty()
-                : Optional.of("the hooks succeeded, but the server lacks transactions of " + donor()
-                        + "; a hook must restore the data and its GTID position");
+        if (server.readStatus().executed().filter(copy::hasDonorsTransactions).isEmpty()) {
+            return Optional.of("the hooks succeeded, but the server lacks transactions of " + donor()
+                    + "; a hook must restore the data and its GTID position");
+        }
+        tracker.recordFinishedHooks();
+        return Optional.empty();
     }
 
     /** Only the refusal for an unreachable server is retried automatically. */

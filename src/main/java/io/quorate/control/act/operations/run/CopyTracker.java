@@ -255,6 +255,15 @@ final class CopyTracker {
         erasureRefusal = Optional.of(refusal);
     }
 
+    /** Blocks until the commit. The next leader could not tell a finished copy from a server that someone else has attached. */
+    void recordFinishedHooks() {
+        PendingCopy copy = current.orElseThrow().with(Phase.ATTACHING, 100);
+        current = Optional.of(copy);
+        if (mayWrite(copy)) {
+            await(put(PendingCopy.TAG, copy));
+        }
+    }
+
     /** Does not block. */
     void onStep(StepReport step) {
         if (step.step() instanceof CloneStep.ReplaceData && step.outcome().isSuccessful()) {
