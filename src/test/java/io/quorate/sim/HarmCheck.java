@@ -86,7 +86,8 @@ final class HarmCheck {
                         && !hasFollowedReplacedPrimary(server)
                         && !needsManualRejoin(server)
                         && !waitsForRecoveriesToBeEnabled(server)
-                        && !wasRightlyReplaced(server))
+                        && !wasRightlyReplaced(server)
+                        && !mustStayAsynchronous(server))
                 .toList();
         Optional<OutagePeriod> primaryOutage = faults.ongoingOutage(cluster.primary());
         // Quorate cannot let commits continue on a primary that it cannot reach.
@@ -100,6 +101,13 @@ final class HarmCheck {
                                 .filter(period -> period.outage.affectsReplicas())
                                 .isPresent()
                         || !checked.canAcknowledge(cluster.primary(), usableServers));
+    }
+
+    /** Without a durability or a semi-sync recovery, only an operator chooses the semi-sync replicas. */
+    private boolean mustStayAsynchronous(SimServer server) {
+        return hasLostAcknowledgerSinceFailover()
+                && !cluster.plan().mayAdjustSemiSync()
+                && !server.instance().semiSync().replicaEnabled();
     }
 
     /** A semi-sync priority demands semi-sync of every new primary, as {@code onTooFewReplicas=block} does. */
@@ -216,7 +224,8 @@ final class HarmCheck {
                 && primary.isWritable()
                 && !primary.isUnableToCommit()
                 && faults.ongoingOutage(primary)
-                        .filter(period -> !period.outage.affectsReplicas())
+                        .filter(period -> !period.outage.affectsReplicas()
+                                || (cluster.hasProxyWithoutWriter() && hasCriticalFinding()))
                         .isPresent();
     }
 
@@ -301,7 +310,8 @@ final class HarmCheck {
                 .flatMap(server -> faults.ongoingOutage(server).stream())
                 .anyMatch(period -> period.startNanos >= promotedNanos);
         boolean hasDiverged = checked.servers().stream()
-                .anyMatch(server -> needsManualRejoin(server) && faults.hadOutage(server, promotedNanos));
+                .anyMatch(server -> (needsManualRejoin(server) || hasFollowedReplacedPrimary(server))
+                        && faults.hadOutage(server, promotedNanos));
         boolean wasStopped = faults.replicaFaults().stream()
                 .anyMatch(fault -> checked.contains(fault.replica())
                         && faults.wasStopped(fault.replica())

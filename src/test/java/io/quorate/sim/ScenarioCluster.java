@@ -237,6 +237,10 @@ final class ScenarioCluster {
                 && (!checked.hasTampering() || checked.hasBeenPrimary(server));
     }
 
+    boolean hasProxyWithoutWriter() {
+        return proxy.filter(route -> route.writer().isEmpty()).isPresent();
+    }
+
     /** Tries to commit, through the proxy if there is one. Blocks for a moment. */
     boolean canCommit() {
         List<Write> writes = proxy.map(route -> route.writer().stream())
@@ -284,10 +288,11 @@ final class ScenarioCluster {
         return proxy.flatMap(route -> route.writer());
     }
 
-    /** Whether the read-only primary and a fenced candidate each hold a write that the other lacks. Only a person may choose. */
+    /** Whether a primary that takes no writes and a fenced candidate each hold a write that the other lacks. Only a person may choose. */
     boolean hasPrimaryDivergedFromCandidate() {
         SimServer primary = primary();
-        return primary.isReadOnly()
+        return (primary.isReadOnly()
+                        || (primary.isUnableToCommit() && sim.faults().hasRestartedUnexpectedly(primary)))
                 && checked.servers().stream()
                         .filter(server -> sim.state()
                                 .recoveries()
