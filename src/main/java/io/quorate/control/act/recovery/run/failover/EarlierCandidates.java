@@ -118,6 +118,9 @@ final class EarlierCandidates {
                     + "; choosing again");
             state.progress.addParticipant(key);
             state.hasAbandonedPromotion = true;
+            if (!server.isReadOnly()) {
+                state.fencedCandidates.add(key);
+            }
             return Optional.empty();
         }
         ChosenCandidate candidate = keep(server);
@@ -136,10 +139,9 @@ final class EarlierCandidates {
         if (context.request().primaryMayBeRunning()
                 || context.request().kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
                 || !intent.current().primary().equals(failed)
-                || !candidate.isReadOnly()
+                || (!candidate.isReadOnly() && !isFenced(candidate.key()))
                 || candidate.semiSync().waitingCommits() > 0
-                || !holdsOnlyRequired(candidate.gtid().executed())
-                || isFenced(candidate.key())) {
+                || !holdsOnlyRequired(candidate.gtid().executed())) {
             return false;
         }
         List<InstanceKey> frozen =
@@ -147,9 +149,14 @@ final class EarlierCandidates {
         return !promotion.isNeededForReplicas()
                 && probeOthers(candidate.key()).stream()
                         .filter(replica -> frozen.contains(replica.key()))
-                        .flatMap(replica -> replica.channel().stream())
-                        .anyMatch(channel ->
-                                channel.source().equals(failed) && channel.ioThread() != ThreadState.STOPPED);
+                        .filter(replica -> replica.upstream().equals(Optional.of(failed)))
+                        .anyMatch(replica -> hasGoneBack(replica, isFenced(candidate.key())));
+    }
+
+    /** A fenced candidate cannot be chosen again, so it is given up only for a primary that the replica has reached. */
+    private boolean hasGoneBack(Instance replica, boolean isCandidateFenced) {
+        ThreadState ioThread = replica.channel().orElseThrow().ioThread();
+        return isCandidateFenced ? ioThread.isRunning() : ioThread != ThreadState.STOPPED;
     }
 
     /** Whether a candidate with these transactions is known to have taken no writes. */
