@@ -1,5 +1,10 @@
 package io.quorate.model;
 
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The last error of a replication thread.
  *
@@ -9,6 +14,8 @@ package io.quorate.model;
 public record ReplicationError(int number, String message) {
 
     public static final ReplicationError NONE = new ReplicationError(0, "");
+
+    private static final Pattern RETRY_TIME = Pattern.compile("retry-time: (\\d{1,9}) ");
 
     public boolean isPresent() {
         return number != 0 || !message.isEmpty();
@@ -24,6 +31,12 @@ public record ReplicationError(int number, String message) {
             case 2002, 2003, 2005, 2006, 2013, 2026, 2055, 1158, 1159, 1160, 1161 -> true;
             default -> false;
         };
+    }
+
+    /** The pause between connection attempts, which MariaDB and older MySQL versions state in a connection error. */
+    public Optional<Duration> retryInterval() {
+        Matcher time = RETRY_TIME.matcher(message);
+        return time.find() ? Optional.of(Duration.ofSeconds(Long.parseLong(time.group(1)))) : Optional.empty();
     }
 
     /** A lock wait timeout or a deadlock. The server has rolled the transaction back, so a restart repeats it. */

@@ -96,6 +96,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                 .filter(channel ->
                         !channel.ioThread().isRunning() && channel.ioError().isLostConnection())
                 .map(channel -> failure.isConfirmedBy(replica.key(), channel)
+                                || (!canRetryNow(replica) && failure.hasOutlastedRetry(channel, lastSeen))
                         ? ReplicaEvidence.LOST_CONNECTION
                         : classifyUnconfirmedError(channel));
     }

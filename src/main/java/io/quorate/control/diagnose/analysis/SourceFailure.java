@@ -153,6 +153,18 @@ final class SourceFailure {
                         .isPresent();
     }
 
+    /** Whether a replica that is still not connected must have made an attempt of its own, late enough to confirm this failure. */
+    boolean hasOutlastedRetry(ReplicationChannel channel, Instant probedAt) {
+        return channel.ioThread() == ThreadState.CONNECTING
+                && IoState.of(channel) == IoState.LOST_CONNECTION
+                && channel.ioError()
+                        .retryInterval()
+                        .map(interval ->
+                                earliestAttemptAfterStall().plus(interval).plus(settings.reconnectTimeout()))
+                        .filter(probedAt::isAfter)
+                        .isPresent();
+    }
+
     /**
      * Whether a replica's connection error belongs to this failure although it may be slightly older: replicas notice a
      * killed source before this node does. The error counts if a recent probe of the replica did not yet show it, and
