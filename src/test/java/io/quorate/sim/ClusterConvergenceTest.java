@@ -486,6 +486,58 @@ class ClusterConvergenceTest {
     }
 
     @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFencedCandidateIsNotOpenedOnceAReplicaHasReturnedToTheOldPrimary(Flavor flavor) {
+        UnattendedRecoveryTest.run(flavor, List.of("", "", ""), script -> {
+            Simulation sim = script.sim();
+            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REQUEST);
+            sim.faults().beforeStatement(on("db2", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
+                sim.faults().restart("db1", /* isWritable= */ true, 0);
+                sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
+                var unused = sim.network().addClient("late").write(sim.server("db1"));
+            });
+            sim.faults()
+                    .beforeStatement(
+                            on("db3", Kind.START_REPLICATION),
+                            () -> sim.faults().runAfter(Duration.ofMillis(1), () -> {
+                                script.crashLeader();
+                                sim.network().healAll();
+                                sim.faults().endOutage("db2");
+                            }));
+
+            sim.faults().kill("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            script.awaitCluster("db1", "db2", "db3");
+        });
+    }
+
+    /** MariaDB would delete the relay logs in a forced reconnect of a replica whose SQL thread is stopped. */
+    @Test
+    void aReplicaThatCannotBeMadeToReconnectConfirmsAFailureAfterItsOwnNextAttempt() {
+        RoleChangeScript.run(Flavor.MARIADB, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.configure(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS, 2);
+            sim.server("db3").setConnectRetry(Duration.ofMinutes(1));
+            script.start();
+            sim.server("db1").setRejecting(/* replicas= */ true, /* nodes= */ false);
+            sim.server("db3").stopReplication(ReplicationThreads.IO);
+            sim.server("db3").startReplication(ReplicationThreads.IO);
+            sim.faults().stopReplica("db3", ReplicationThreads.SQL);
+            sim.sleep(SEVERAL_PROBES);
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(30)))
+                    .isFalse();
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
+                    .isTrue();
+        });
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {108659, 109951, 108489, 110314, 1302423, 1663752, 1665255, 1844130})
     void theClusterEndsWhole(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 0).failure()).isEmpty();
@@ -496,7 +548,8 @@ class ClusterConvergenceTest {
             longs = {
                 216, 375, 534, 562, 1063, 1110, 2258, 2717, 3287, 108659, 109951, 108489, 110314, 720122, 1204222,
                 1674540, 1702572, 1702871, 1704074, 1704485, 1713889, 1724066, 1730490, 1740286, 1741570, 1771473,
-                1790981, 1800834, 1813744, 1821350, 1833792, 1857206, 1857289, 1863107, 1864212
+                1790981, 1800834, 1813744, 1821350, 1833792, 1857206, 1857289, 1863107, 1864212, 1865540, 1866332,
+                1871991, 1873060, 1873893
             })
     void theClusterEndsWholeDespiteTwoAddedFaults(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).isEmpty();

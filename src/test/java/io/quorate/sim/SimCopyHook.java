@@ -37,10 +37,13 @@ final class SimCopyHook {
         hook.install(copy -> {
             SimServer target = sim.network().server(copy.target());
             SimServer donor = sim.network().server(copy.donor());
+            long startNanos = sim.clock().nanoTime();
             sim.sleep(transferTime.dividedBy(2));
             duringTransfer.accept(target);
             sim.sleep(transferTime.dividedBy(2));
-            boolean hasBackup = target.isUp() && donor.isUp() && !donor.isUnableToCommit();
+            boolean hasDonorCrashed = sim.faults().outages(donor).stream()
+                    .anyMatch(period -> period.outage.needsRestart() && period.endNanos >= startNanos);
+            boolean hasBackup = target.isUp() && donor.isUp() && !hasDonorCrashed && !donor.isUnableToCommit();
             return hasBackup && isAsPermitted(target, copy) && hook.replaceData(copy);
         });
     }

@@ -212,6 +212,7 @@ final class StatementChecks implements SimRaft.Listener {
             fail(Invariant.INTENT, statement, "before the Raft log named that server as the successor");
         }
         boolean stopsReplicaOfFailedPrimary = statement.kind() == Kind.STOP_REPLICATION
+                && statement.claim().kind() != WriteClaim.Kind.OPERATION
                 && statement.server().source().equals(Optional.of(failedPrimary))
                 && !stoppedForReconnect.contains(nodeAndServer);
         if (stopsReplicaOfFailedPrimary && intents.isEmpty()) {
