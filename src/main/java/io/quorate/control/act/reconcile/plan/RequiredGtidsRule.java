@@ -56,12 +56,14 @@ final class RequiredGtidsRule {
             // What has survived a restart is on disk.
             return hasRestarted && !primary.isReadOnly() ? drop : Optional.empty();
         }
-        if (!hasRestarted) {
+        // A resumed recovery reports a restart from before its own start.
+        String loss = new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()).toTag();
+        boolean isReported = facts.tag(LostCommits.TAG).equals(Optional.of(loss));
+        if (!hasRestarted && !isReported) {
             // Only an operator can remove GTIDs from a running server.
             return drop;
         }
-        String loss = new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()).toTag();
-        if (!facts.tag(LostCommits.TAG).equals(Optional.of(loss))) {
+        if (!isReported) {
             return Optional.of(new ServerRepair.Commit(new IntentChange.ReportLostGtids(
                     key,
                     required,
