@@ -158,8 +158,17 @@ public sealed interface RecoveryChange extends Change {
                             cluster.map(state.clusterIntents()::with).orElseGet(state::clusterIntents))
                     .with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
                             .withStatuses(statuses -> intent.successor()
+                                    .filter(candidate -> !isAddition(recovery))
                                     .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
                                     .orElse(statuses))));
+        }
+
+        /** An addition to the cluster's intent begins no promotion, and must not end the fence of a candidate that was given up. */
+        private boolean isAddition(RecoveryRecord recovery) {
+            return cluster.isPresent()
+                    && recovery.intent()
+                            .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                            .equals(intent.successor());
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
@@ -72,6 +73,19 @@ class ClusterIntentsTest {
 
     private void publish() {
         apply(new RecoveryChange.PublishSuccessor("uid", new TreeMap<>(), new TreeSet<>()));
+    }
+
+    @Test
+    void anAdditionToTheIntentKeepsTheFenceOfItsCandidate() {
+        apply(new RecoveryChange.SetServerStatus("uid", CANDIDATE, ServerStatus.Event.FENCE, NOW, ""));
+
+        apply(new RecoveryChange.RecordIntent(
+                "uid",
+                1,
+                new RecoveryRecord.RecoveryIntent(List.of(CANDIDATE, REPLICA), Optional.of(CANDIDATE)),
+                state.clusterIntents().ofPrimary(PRIMARY)));
+
+        assertThat(state.recoveries().serverStatuses().isFenced(CANDIDATE)).isTrue();
     }
 
     @Test

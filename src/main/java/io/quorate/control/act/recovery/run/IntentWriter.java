@@ -180,11 +180,30 @@ public final class IntentWriter {
         propose(new RecoveryIntent(withInherited(replicas), Optional.empty()));
     }
 
+    /**
+     * Adds to the latest proposal. A candidate that was given up stays named, because it may have been promoted. Before log
+     * format 7, naming it again would end its fence.
+     */
+    public void proposeMoreStops(List<InstanceKey> replicas) {
+        propose(new RecoveryIntent(
+                withProposed(replicas),
+                latestProposal
+                        .filter(last -> isStored)
+                        .flatMap(last -> last.intent().successor())));
+    }
+
     /** Proposes the intent, with the candidate whose promotion is about to begin. */
     public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey candidate) {
         update(candidate, entry -> entry.withRole(ServerIntent.Role.CANDIDATE));
 
-        propose(new RecoveryIntent(withInherited(stoppedReplicas), Optional.of(candidate)));
+        propose(new RecoveryIntent(withProposed(stoppedReplicas), Optional.of(candidate)));
+    }
+
+    private List<InstanceKey> withProposed(List<InstanceKey> replicas) {
+        return withInherited(Stream.concat(
+                        replicas.stream(),
+                        latestProposal.stream().flatMap(last -> last.intent().stoppedReplicas().stream()))
+                .toList());
     }
 
     private List<InstanceKey> withInherited(List<InstanceKey> replicas) {

@@ -93,7 +93,7 @@ final class CandidateSelection {
         }
         state.failure = failure;
         state.freeze = freeze;
-        state.proposeStop(freeze);
+        state.proposeMoreStops(freeze);
         FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
         return true;
     }

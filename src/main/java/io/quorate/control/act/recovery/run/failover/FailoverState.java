@@ -144,6 +144,17 @@ final class FailoverState {
 
     /** Adds the replicas of the freeze that are still unchanged to the intent, and proposes it. */
     void proposeStop(Freeze planned) {
+        addToIntent(planned);
+        context.intent().proposeStop(planned.stoppedReplicas());
+    }
+
+    /** As {@link #proposeStop}, for a freeze that has grown since its first replicas were stopped. */
+    void proposeMoreStops(Freeze grown) {
+        addToIntent(grown);
+        context.intent().proposeMoreStops(grown.stoppedReplicas());
+    }
+
+    private void addToIntent(Freeze planned) {
         planned.threads()
                 .forEach((key, threads) -> failure.topology()
                         .member(key)
@@ -152,7 +163,6 @@ final class FailoverState {
                         .map(replica -> replica.withChannels(
                                 failure.latestPosition(replica).channels()))
                         .ifPresent(replica -> context.intent().add(replica, threads)));
-        context.intent().proposeStop(planned.stoppedReplicas());
     }
 
     /**

@@ -78,7 +78,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
                 source -> context.record(source.key() + " is lost, so its replicas take part in the failover"));
         state.failure = failure;
         state.freeze = freeze;
-        state.proposeStop(freeze);
+        state.proposeMoreStops(freeze);
         FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
         return true;
     }
