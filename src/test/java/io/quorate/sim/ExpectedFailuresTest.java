@@ -173,4 +173,13 @@ class ExpectedFailuresTest {
             assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
         });
     }
+
+    /** A read on the statement's own connection could show that the server was writable. */
+    @Test
+    void aPrimaryThatRestartsJustAsAForcedFailoverClosesItStillStaysReadOnly() {
+        assertThat(Scenario.run(Plan.draw(1886164), 2).failure())
+                .get()
+                .asString()
+                .contains("DO_NO_HARM");
+    }
 }

@@ -118,7 +118,10 @@ public final class SimTasks implements Tasks {
 
     /** Pauses the process as a long garbage collection would. The running task continues until it blocks. */
     void pause(Duration duration) {
-        pausedAt = isPaused() ? pausedAt : loop.now();
+        // A step that spans two pauses began before the first.
+        boolean continuesPause = pausedUntil > 0
+                && loop.now() - pausedUntil < Duration.ofMillis(10).toNanos();
+        pausedAt = continuesPause ? pausedAt : loop.now();
         pausedUntil = Math.max(pausedUntil, loop.now() + duration.toNanos());
     }
 
