@@ -14,7 +14,6 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.health.SemiSyncVerdict;
-import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
@@ -77,9 +76,6 @@ final class FinalStateChecks {
 
     /** The first violation in the current state; empty if there is none. */
     Optional<InvariantViolation> violation() {
-        if (repeatsSlowRefusal()) {
-            return Optional.empty();
-        }
         if (cluster.hasTamperedPrimary()) {
             return findUnfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
         }
@@ -97,29 +93,6 @@ final class FinalStateChecks {
                         .findFirst()
                         .map(call -> new InvariantViolation(
                                 Invariant.NO_EXCEPTION, "the simulation does not model this call: " + call)));
-    }
-
-    /**
-     * A known issue, with a case in {@link ExpectedFailuresTest}: stopping a MariaDB replica of a hung primary can take a minute.
-     * A refused failover is then repeated without a pause.
-     */
-    private boolean repeatsSlowRefusal() {
-        return cluster.servers().stream().anyMatch(server -> server.flavor() == Flavor.MARIADB)
-                && !cluster.runningRecoveries().isEmpty()
-                && cluster.recoveries().stream()
-                                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
-                                        && recovery.successor().isEmpty())
-                                .filter(recovery -> simulation
-                                        .faults()
-                                        .ongoingOutage(simulation
-                                                .network()
-                                                .server(recovery.failure().key()))
-                                        .isPresent())
-                                .filter(recovery -> recovery.ended()
-                                        .filter(recovery.startedAt().plusSeconds(50)::isBefore)
-                                        .isPresent())
-                                .count()
-                        > 1;
     }
 
     private long nanosSinceLastChange() {
@@ -471,12 +444,24 @@ final class FinalStateChecks {
 
     private boolean isLossReported(Write write) {
         return isReportedByForcedFailover(write)
+                || isReportedByFailoverOfLaterPrimary(write)
                 || cluster.recoveries().stream()
                         .filter(recovery ->
                                 recovery.failure().key().equals(write.server().key()))
                         .flatMap(recovery -> recovery.result().stream())
                         .anyMatch(result -> result.successor().isPresent()
                                 && (!result.isSuccessful() || result.loss().isPresent()));
+    }
+
+    private boolean isReportedByFailoverOfLaterPrimary(Write write) {
+        return cluster.recoveries().stream()
+                .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY
+                        && Invariants.toSimulatedNanos(recovery.startedAt()) > write.loggedAtNanos()
+                        && simulation.network().server(recovery.failure().key()).hasRowOf(write))
+                .flatMap(recovery -> recovery.result().stream())
+                .filter(result -> !result.isSuccessful())
+                .flatMap(result -> result.successor().stream())
+                .anyMatch(successor -> !simulation.network().server(successor).hasRowOf(write));
     }
 
     /** After a failover, the leader may see the servers as several clusters. */

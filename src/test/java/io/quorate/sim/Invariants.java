@@ -119,7 +119,7 @@ final class Invariants {
                 .filter(server -> simulation
                         .faults()
                         .ongoingOutage(server)
-                        .filter(period -> period.outage == Faults.Outage.HANG)
+                        .filter(period -> period.outage.affectsReplicas() && period.outage != Faults.Outage.KILL)
                         .isPresent())
                 .anyMatch(server -> simulation
                                 .state()
