@@ -82,10 +82,14 @@ final class ProductionRound {
     private Duration cause(Event event, ProxiedLoad load) throws IOException, SQLException, InterruptedException {
         switch (event) {
             case PRIMARY_CRASHES -> hosts.crash(primary);
-            case PRIMARY_CRASHES_WITH_UNSENT_COMMITS -> {
+            case PRIMARY_CRASHES_WITH_UNSENT_COMMITS, PRIMARY_HANGS_WITH_UNSENT_COMMITS -> {
                 routeToReplicas("add");
                 Thread.sleep(100);
-                hosts.crash(primary);
+                if (event == Event.PRIMARY_HANGS_WITH_UNSENT_COMMITS) {
+                    hosts.server(primary).pause();
+                } else {
+                    hosts.crash(primary);
+                }
                 Duration wait = awaitWrites(load);
                 routeToReplicas("del");
                 return wait;

@@ -15,6 +15,8 @@ public final class ProductionSoak {
         PRIMARY_CRASHES,
         /** Its links to the replicas fail a moment earlier, so it returns with errant transactions. */
         PRIMARY_CRASHES_WITH_UNSENT_COMMITS,
+        /** It returns with errant transactions, and without a restart. */
+        PRIMARY_HANGS_WITH_UNSENT_COMMITS,
         PRIMARY_REBOOTS,
         REPLICA_CRASHES,
         /** The server hangs and the node dies. */
