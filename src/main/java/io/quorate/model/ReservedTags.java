@@ -16,6 +16,9 @@ public final class ReservedTags {
     /** Marks a primary that a node without a quorum has set read-only. */
     public static final String ISOLATION_FENCE = "isolation-fence";
 
+    /** Set on a failed primary whose commits waited for replicas up to its failure. */
+    public static final String LOSSLESS_UNTIL = "lossless-until";
+
     /** Marks a replica whose I/O thread Quorate stops and starts. */
     public static final String FORCED_RECONNECT = "forced-reconnect";
 
@@ -57,7 +60,7 @@ public final class ReservedTags {
             new Row(LostCommits.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(RelaxedSyncing.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(LostTransactions.INTACT_TAG, OnRestore.DROP, OnRequest.REMOVE),
-            new Row(LosslessEnd.TAG, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(LOSSLESS_UNTIL, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(WAS_WRITABLE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),

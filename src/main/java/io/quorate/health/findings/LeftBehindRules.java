@@ -1,7 +1,6 @@
 package io.quorate.health.findings;
 
 import io.quorate.control.observe.readmodel.LeftBehindServers;
-import io.quorate.model.CutBinaryLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -10,6 +9,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.health.CutBinaryLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

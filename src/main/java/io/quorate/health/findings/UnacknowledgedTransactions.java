@@ -4,7 +4,6 @@ import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Instance;
-import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -12,6 +11,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.LosslessEnd;
 import java.util.List;
 
 /** The findings for a returned primary whose errant transactions were provably still waiting for a replica when it failed. */

@@ -1,7 +1,6 @@
 package io.quorate.health.readiness;
 
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.model.CutBinaryLog;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -9,6 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
+import io.quorate.model.health.CutBinaryLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

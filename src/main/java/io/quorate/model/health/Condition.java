@@ -3,7 +3,6 @@ package io.quorate.model.health;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.OriginalNetTimeout;

@@ -1,5 +1,10 @@
-package io.quorate.model;
+package io.quorate.model.health;
 
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.Optional;

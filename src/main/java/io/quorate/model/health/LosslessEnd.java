@@ -1,7 +1,10 @@
-package io.quorate.model;
+package io.quorate.model.health;
 
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.health.SemiSyncVerdict;
 import java.util.Optional;
 
 /**
@@ -12,7 +15,7 @@ import java.util.Optional;
  */
 public record LosslessEnd(String binlogFile) {
 
-    public static final String TAG = "lossless-until";
+    public static final String TAG = ReservedTags.LOSSLESS_UNTIL;
 
     public static Optional<LosslessEnd> of(Member formerPrimary) {
         return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).map(LosslessEnd::new);
