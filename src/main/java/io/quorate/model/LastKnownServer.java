@@ -206,6 +206,10 @@ public record LastKnownServer(
         return new LastKnownServer(server.key(), seenAt, executedGtids, Profile.of(server), addresses, aliases);
     }
 
+    public LastKnownServer withGtidsOf(LastKnownServer other) {
+        return new LastKnownServer(key, seenAt, other.executedGtids, profile, addresses, aliases);
+    }
+
     /** Compares the records, ignoring the probe time and the content of the GTID set. */
     public boolean differsFrom(LastKnownServer storedRecord) {
         return !profile.equals(storedRecord.profile)

@@ -57,8 +57,10 @@ class FailingDiskIT {
                 List.of("touch " + exports.resolve("copied") + "; false"));
         try (FailingDisk disk =
                 FailingDisk.start(ServerDistribution.MARIADB_10_11, "primary", Fault.FULL_LOGS, settings)) {
-            disk.failAndAwaitFailover();
+            disk.fail();
+            disk.assertOldPrimaryAcknowledgesNothingMore(disk.awaitSuccessor());
             disk.awaitFinding("unacknowledged_transactions", "info");
+            disk.repair();
 
             InProcessClient.Result rebuild = new InProcessClient(
                             disk.fixture.cluster.operator().uri())
@@ -66,6 +68,31 @@ class FailingDiskIT {
 
             FailoverFixture.awaitThat("the copy hook runs: " + rebuild.output())
                     .until(() -> Files.exists(exports.resolve("copied")));
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aRestartDropsTheGtidsOfThoseCommitsAndTheServerRejoins() {
+        try (FailingDisk disk =
+                FailingDisk.start(ServerDistribution.MARIADB_10_11, "primary", Fault.FULL_LOGS, Map.of())) {
+            disk.fail();
+            SandboxServer successor = disk.awaitSuccessor();
+            disk.awaitFinding("unacknowledged_transactions", "info");
+            disk.primary.kill();
+            disk.repair();
+
+            disk.primary.start();
+            disk.primary.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+
+            disk.fixture.awaitAsserted(
+                    "the server rejoins",
+                    () -> assertThat(disk.primary.replication().isRunning()).isTrue());
+            String checksum = "CHECKSUM TABLE shop.orders";
+            disk.fixture.awaitAsserted(
+                    "the tables are equal",
+                    () -> assertThat(disk.primary.queryColumn(checksum, "Checksum"))
+                            .isEqualTo(successor.queryColumn(checksum, "Checksum")));
         }
     }
 

@@ -56,6 +56,29 @@ class CutBinaryLogTest {
         });
     }
 
+    /** After a full disk, MariaDB has GTIDs of commits that it never logged, until it restarts. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRefusedRejoinIsRepeatedIfARestartDropsGtidsThatCannotHaveRows(boolean syncsEveryCommit) {
+        run(script -> {
+            Simulation sim = script.sim();
+            sim.server("db1").setDurable(syncsEveryCommit);
+            script.commit("db1");
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            var unused = sim.network().addClient("waiting").write(sim.server("db1"));
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(sim.server("db1").source()).isEmpty();
+
+            script.restart("db1", /* isWritable= */ false, 1);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db1").isReplicating()).isEqualTo(syncsEveryCommit);
+            assertThat(findings(sim, "db2")).noneMatch(finding -> finding.is(FindingCode.SERVER_REPLACED));
+        });
+    }
+
     @Test
     void aServerThatHasRestartedTwiceIsNotAdvisedToRepeatARefusedRejoin() {
         run(script -> {

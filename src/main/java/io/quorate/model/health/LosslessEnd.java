@@ -50,7 +50,7 @@ public record LosslessEnd(String binlogFile) {
     }
 
     /** Whether the server's first start after its failure has begun this file. */
-    boolean isFollowedBy(String file) {
+    public boolean isFollowedBy(String file) {
         return !file.isEmpty() && fileNumber(file) == fileNumber(binlogFile) + 1;
     }
 

@@ -51,7 +51,7 @@ public final class RawEvent {
     }
 
     /** Whether the server made this event for the stream. Such an event is in no file. */
-    boolean isArtificial() {
+    public boolean isArtificial() {
         return hasFlag(ARTIFICIAL_FLAG);
     }
 

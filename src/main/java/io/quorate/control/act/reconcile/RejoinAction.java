@@ -95,7 +95,8 @@ final class RejoinAction {
     /** Makes one attempt, and returns the minimum time until the next attempt. */
     Duration run() {
         if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())
-                && status.primary().equals(memory.rejoinEndedBelow)) {
+                && status.primary().equals(memory.rejoinEndedBelow)
+                && (memory.hasRejoinEndedAfterRestart || !repair.isAfterRestart())) {
             return RETRY_DELAY;
         }
         LOG.info("{} is reachable again; rejoining it below {}", key, status.primary());
@@ -257,6 +258,7 @@ final class RejoinAction {
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
         memory.rejoinEndedRecoveryUid = status.recoveryUid();
         memory.rejoinEndedBelow = status.primary();
+        memory.hasRejoinEndedAfterRestart = repair.isAfterRestart();
     }
 
     private void recordSteps(List<RecordSteps.Step> steps) {

@@ -45,6 +45,8 @@ final class RepairMemory {
     @Nullable
     InstanceKey rejoinEndedBelow;
 
+    boolean hasRejoinEndedAfterRestart;
+
     /** The number of failed automatic rejoins, by the UID of the recovery. */
     final Map<String, Integer> failedRejoins = new HashMap<>();
 

@@ -112,7 +112,7 @@ public final class LastKnownTopology {
             LastKnownServer currentRecord =
                     toRecord.apply(server, observation.lastSeen().orElseThrow());
             if (log.leadership().isLeader() && prepareUpdate(currentRecord, server, observation)) {
-                pendingRecords.put(observation.key(), currentRecord);
+                pendingRecords.put(observation.key(), withGtidsFromBeforeFailover(currentRecord));
                 writeNextBatch();
             } else {
                 pendingRecords.remove(observation.key());
@@ -156,6 +156,23 @@ public final class LastKnownTopology {
                 && !isUnprovenSubstitute(storedRecord, server)
                 // The record is the evidence for setting the server read-only again.
                 && !FormerPrimaries.hasRestartedWritable(log.state(), observation);
+    }
+
+    /** A MariaDB server is recognized by its recorded GTIDs, and a restart drops those of commits that it failed to log. */
+    private LastKnownServer withGtidsFromBeforeFailover(LastKnownServer record) {
+        LastKnownServer stored = log.state().fleet().lastKnown().get(record.key());
+        return stored != null
+                        && record.profile().serverUuid().isEmpty()
+                        && !stored.executedGtids().isEmpty()
+                        && !record.executedGtids().isEmpty()
+                        && log.state()
+                                .recoveries()
+                                .serverStatuses()
+                                .of(record.key())
+                                .filter(ServerStatus::isUnresolved)
+                                .isPresent()
+                ? record.withGtidsOf(stored)
+                : record;
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -74,7 +75,7 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
             }
             if (loggingServerId.isPresent()
                     && selection instanceof ExportSelection.MariaDb mariaDb
-                    && isReadToEnd(copy.sourceCoordinates(), files)) {
+                    && sendsNothingAfter(copy.sourceCoordinates(), files)) {
                 mariaDb.dropUnloggedOf(loggingServerId.getAsLong());
             }
             GtidSet missing = selection.missing(previousGtids(first)).union(copy.damaged());
@@ -102,9 +103,7 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
                 copy = BinlogCopy.ofEverything(file.channel(), otherParts, named::markSaved);
                 fill(copy, first, () -> false);
             }
-            if (!isReadToEnd(copy.sourceCoordinates(), files)) {
-                throw new IOException(server + " stopped sending its binary logs at " + copy.sourceCoordinates());
-            }
+            requireReadToEnd(copy.sourceCoordinates(), files);
             return new Result(
                     file.publish(".all.binlog"),
                     purged.union(named.missing(purged)).union(copy.damaged()));
@@ -200,13 +199,30 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
     }
 
     /** A server that shuts down, or whose dump thread is killed, can end the stream without an error. */
-    private boolean isReadToEnd(BinlogCoordinates reached, List<BinaryLogFile> files) throws ServerException {
+    private void requireReadToEnd(BinlogCoordinates reached, List<BinaryLogFile> files)
+            throws IOException, ServerException {
         BinaryLogFile last = files.get(files.size() - 1);
-        return reached.file().equals(last.name())
+        boolean isAtEnd = reached.file().equals(last.name())
                 // The listed size of an encrypted MySQL file includes a header that positions do not count.
                 ? reached.position() >= last.bytes()
                         || logs.events(reached, "", 1).isEmpty()
                 : !reached.file().isEmpty()
                         && files.stream().noneMatch(file -> file.name().equals(reached.file()));
+        if (!isAtEnd) {
+            throw new IOException(server + " stopped sending its binary logs at " + reached);
+        }
+    }
+
+    /** Asks a second time. After a failed write, the size that MariaDB lists includes events that are not in the file. */
+    private boolean sendsNothingAfter(BinlogCoordinates reached, List<BinaryLogFile> files) throws ServerException {
+        if (!reached.file().equals(files.get(files.size() - 1).name())) {
+            return false;
+        }
+        AtomicBoolean hasMore = new AtomicBoolean();
+        logs.replay(reached, event -> {
+            hasMore.set(!event.isArtificial() && !event.isFormatDescription());
+            return !hasMore.get();
+        });
+        return !hasMore.get();
     }
 }

@@ -11,9 +11,11 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.SettingRule;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.LosslessEnd;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -35,7 +37,12 @@ final class RejoinRules {
         }
         return facts.status()
                 .flatMap(status -> recoveryAwaitingRejoin(
-                                status, facts.state().recoveries(), facts.failedPrimaryWaitPeriod(), facts.now())
+                                mayHaveDroppedUnloggedGtids(facts, status)
+                                        ? status.with(ServerStatus.Flag.REJOIN_REFUSED, false)
+                                        : status,
+                                facts.state().recoveries(),
+                                facts.failedPrimaryWaitPeriod(),
+                                facts.now())
                         .flatMap(recovery -> facts.latestValidObservation()
                                 .flatMap(observation -> nextRepair(facts, status, recovery, observation))));
     }
@@ -60,6 +67,22 @@ final class RejoinRules {
                 .filter(recovery -> recovery.ended()
                         .filter(endedAt -> now.isBefore(endedAt.plus(rejoinPeriod)))
                         .isPresent());
+    }
+
+    /**
+     * Whether a refused server has restarted, and keeps every commit on disk. A GTID that it has dropped then belongs to a commit
+     * that MariaDB failed to log, as on a full disk, and rolled back.
+     */
+    private static boolean mayHaveDroppedUnloggedGtids(ServerFacts facts, ServerStatus status) {
+        Instance server = facts.reachableInstance(facts.key()).orElse(null);
+        return status.has(ServerStatus.Flag.REJOIN_REFUSED)
+                && server != null
+                && server.version().isMariaDb()
+                && SettingRule.syncsEveryCommit(server.settings())
+                && facts.tag(LosslessEnd.TAG)
+                        .filter(file -> new LosslessEnd(file)
+                                .isFollowedBy(server.binaryLog().coordinates().file()))
+                        .isPresent();
     }
 
     /** A status from a backup has the recovery ID 0, and never leads to a rejoin. */
@@ -120,7 +143,10 @@ final class RejoinRules {
             return Optional.empty();
         }
         return Optional.of(new ServerRepair.RejoinServer(
-                status, replicatesFromFailedPrimary, recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod())));
+                status,
+                replicatesFromFailedPrimary,
+                recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod()),
+                mayHaveDroppedUnloggedGtids(facts, status)));
     }
 
     /** Both servers of a takeover can fail before its target has left the old primary. They return as each other's source. */

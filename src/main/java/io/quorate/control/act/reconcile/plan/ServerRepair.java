@@ -89,8 +89,10 @@ public sealed interface ServerRepair {
      *
      * @param replicatesFromFailedPrimary whether it has reconnected to a primary that was replaced, and must be stopped first
      * @param deadline no clone starts after this time
+     * @param isAfterRestart whether a restart may have removed the reason for an earlier refusal
      */
-    record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
+    record RejoinServer(
+            ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline, boolean isAfterRestart)
             implements ServerRepair {}
 
     /**
