@@ -34,6 +34,7 @@ final class ProductionRound {
     private static final Duration RESUME_LIMIT = Duration.ofSeconds(30);
 
     private static final Duration RETURN_LIMIT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     private static final int CLIENTS = 8;
 
     private final ProductionHosts hosts;
@@ -212,6 +213,8 @@ final class ProductionRound {
     /** Helps only a server with errant transactions. */
     private void awaitWholeCluster() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
+        // Until the next probe, the findings and the readiness may be from before a quick restart.
+        Thread.sleep(POLL_INTERVAL.toMillis());
         while (true) {
             Thread.sleep(2_000);
             List<JsonNode> findings = findings();
