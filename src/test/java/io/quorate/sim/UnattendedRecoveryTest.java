@@ -283,6 +283,32 @@ class UnattendedRecoveryTest {
         });
     }
 
+    @Test
+    void aFailoverWhoseSuccessorCannotCommitAtOnceStillProvesThatNothingIsLost() {
+        run(
+                Flavor.MYSQL,
+                List.of("", ""),
+                sim -> sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block"),
+                script -> {
+                    Simulation sim = script.sim();
+                    script.commit("db1");
+                    sim.network().cut("db1", "db2");
+                    var unused = sim.network().addClient("waiting").write(sim.server("db1"));
+                    sim.sleep(Duration.ofMillis(10));
+                    sim.faults().kill("db1");
+                    sim.network().heal("db1", "db2");
+
+                    assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                            .isFalse();
+
+                    sim.faults().restart("db1", /* isWritable= */ false, 0);
+                    sim.sleep(SEVERAL_PROBES);
+
+                    assertThat(findings(sim, "db2"))
+                            .anyMatch(finding -> finding.is(FindingCode.UNACKNOWLEDGED_TRANSACTIONS));
+                });
+    }
+
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void aReplicaThatWasUnreachableInTheFailoverMayHaveAcknowledgedCommits(Flavor flavor) {

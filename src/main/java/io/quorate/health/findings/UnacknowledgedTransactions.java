@@ -6,8 +6,6 @@ import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryKind;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
@@ -27,10 +25,13 @@ final class UnacknowledgedTransactions {
         if (errant == null
                 || returned == null
                 || server.isReplaced()
-                || !wasReplacedWithoutLoss(facts, server)
                 || LostTransactions.isTaggedWithReusedGtids(member)
                 || LosslessEnd.of(member)
                         .filter(end -> end.covers(errant, returned))
+                        .flatMap(end -> facts.topology()
+                                .primary()
+                                .flatMap(Member::instance)
+                                .filter(end::hasNoLossOn))
                         .isEmpty()) {
             return List.of();
         }
@@ -53,16 +54,5 @@ final class UnacknowledgedTransactions {
                         member,
                         "The failover of " + member.key() + " has lost no acknowledged commit",
                         rebuild));
-    }
-
-    /** A replica that the failover left behind may have acknowledged commits afterwards. */
-    private static boolean wasReplacedWithoutLoss(ClusterFacts facts, LeftBehindServers.Server server) {
-        return server.status()
-                .flatMap(status -> facts.history().recovery(status.recoveryUid()))
-                .filter(failover -> failover.kind() == RecoveryKind.PRIMARY
-                        && failover.failure().key().equals(server.member().key()))
-                .flatMap(RecoveryRecord::result)
-                .filter(result -> result.isSuccessful() && result.lostReplicas().isEmpty())
-                .isPresent();
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Optional;
 
 /**
@@ -12,13 +13,35 @@ import java.util.Optional;
  * failover that loses nothing then shows that no client saw its remaining transactions succeed.
  *
  * @param binlogFile the last file that the primary was seen to write
+ * @param successorsGtids what the successor had at its promotion; empty until the failover has shown that these include
+ *     every acknowledged commit
  */
-public record LosslessEnd(String binlogFile) {
+public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) {
 
     public static final String TAG = ReservedTags.LOSSLESS_UNTIL;
 
+    private static final String SEPARATOR = ";";
+
     public static Optional<LosslessEnd> of(Member formerPrimary) {
-        return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).map(LosslessEnd::new);
+        return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).map(LosslessEnd::parse);
+    }
+
+    public static LosslessEnd parse(String tag) {
+        String[] parts = tag.split(SEPARATOR, 2);
+        return new LosslessEnd(parts[0], parts.length < 2 ? Optional.empty() : GtidSet.tryParse(parts[1]));
+    }
+
+    public String toTag() {
+        return binlogFile
+                + successorsGtids.map(gtids -> SEPARATOR + gtids.toLine()).orElse("");
+    }
+
+    /** Whether the current primary has every commit that the failed one has acknowledged. */
+    public boolean hasNoLossOn(Instance primary) {
+        return successorsGtids
+                .flatMap(required -> primary.gtid().executed().map(held -> UnreplicatedTransactions.of(required, held)))
+                .filter(GtidSet::isEmpty)
+                .isPresent();
     }
 
     /**

@@ -80,7 +80,7 @@ final class RejoinRules {
                 && server.version().isMariaDb()
                 && SettingRule.syncsEveryCommit(server.settings())
                 && facts.tag(LosslessEnd.TAG)
-                        .filter(file -> new LosslessEnd(file)
+                        .filter(tag -> LosslessEnd.parse(tag)
                                 .isFollowedBy(server.binaryLog().coordinates().file()))
                         .isPresent();
     }

@@ -70,18 +70,30 @@ public final class PromotionChanges {
         return changes;
     }
 
+    /** For a failover that has shown the successor's transactions to include every acknowledged commit. */
+    public List<Change> forProvenFailover(GtidSet held) {
+        InstanceKey failed = request.failure().key();
+        return request.topology().member(failed).flatMap(this::lastLosslessFile).stream()
+                .<Change>map(file -> new MetadataChange.PutTag(
+                        failed, LosslessEnd.TAG, new LosslessEnd(file, Optional.of(held)).toTag()))
+                .toList();
+    }
+
     private Optional<Change> recordLosslessEnd(Member failed) {
-        Optional<String> binlogFile = failed.instance()
+        return lastLosslessFile(failed)
+                .<Change>map(file -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, file))
+                .or(() -> LosslessEnd.of(failed)
+                        .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
+    }
+
+    private Optional<String> lastLosslessFile(Member failed) {
+        return failed.instance()
                 .filter(server -> policy.durability().isLossless()
                         && Acknowledgers.of(failed)
                                 .filter(Acknowledgers::isGuaranteed)
                                 .isPresent()
                         && SemiSyncVerdict.of(server).guaranteedCount() > 0)
                 .flatMap(this::lastBinlogFile);
-        return binlogFile
-                .<Change>map(file -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, file))
-                .or(() -> LosslessEnd.of(failed)
-                        .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
     }
 
     /** Hung commits block the query for the primary's own position. */

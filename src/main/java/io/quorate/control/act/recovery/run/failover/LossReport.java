@@ -113,6 +113,18 @@ final class LossReport {
                                 + "; see the steps of the interrupted recovery " + loss.recoveryUid())));
     }
 
+    /** Whether no acknowledged commit can be missing. A replica that was not stopped may yet acknowledge one. */
+    boolean rulesOutLoss(Measurement measurement) {
+        return risks.isEmpty()
+                && failure.topology().replicasOf(failure.failed()).stream()
+                        .filter(replica -> !replica.key().equals(successor)
+                                && SemiSyncCluster.semiSync(replica).mayAcknowledge())
+                        .noneMatch(replica -> measurement.failures().containsKey(replica.key())
+                                || measurement.connectingReplicas().contains(replica.key())
+                                || !(replica.isLastCheckValid()
+                                        || measurement.positions().containsKey(replica.key())));
+    }
+
     List<String> descriptions() {
         return risks.stream().map(CommitRisk::description).toList();
     }

@@ -22,6 +22,7 @@ import io.quorate.control.act.recovery.run.Blockages;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
+import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
@@ -406,6 +407,11 @@ public final class PrimaryFailover implements Procedure {
                     Certainty.KNOWN, unavailableTransactions.describePossibleHolders(state.failure, state.measurement));
         }
         Optional<String> interruption = repointResult.interruption().or(losses::commit);
+        candidate
+                .executedGtids
+                .filter(held -> interruption.isEmpty() && losses.rulesOutLoss(state.measurement))
+                .ifPresent(held ->
+                        context.propose(new PromotionChanges(request, context.policy()).forProvenFailover(held)));
         return new ProcedureResult(
                 repointResult
                         .result()
