@@ -213,8 +213,8 @@ final class ProductionHosts implements AutoCloseable {
             Thread.sleep(200);
             if (server(server).distribution().isMariaDb()) {
                 runServiceRequests();
-            } else {
-                boot(server);
+            } else if (!server(server).isRunning()) {
+                server(server).start();
             }
         }
         return outcome.join();
