@@ -177,9 +177,33 @@ class ExpectedFailuresTest {
     /** A read on the statement's own connection could show that the server was writable. */
     @Test
     void aPrimaryThatRestartsJustAsAForcedFailoverClosesItStillStaysReadOnly() {
-        assertThat(Scenario.run(Plan.draw(1886164), 2).failure())
-                .get()
-                .asString()
-                .contains("DO_NO_HARM");
+        assertFails(1886164, "DO_NO_HARM");
+    }
+
+    /** Only the former primary of a failover is tried five times a second. */
+    @Test
+    void aFailoverStillOverlooksADemotedPrimaryThatHasJustRestartedWritable() {
+        assertFails(1915542, "SINGLE_WRITER");
+    }
+
+    @Test
+    void aTakeoverWhosePrimaryRestartsAndWhoseTargetHangsStillNeedsAPerson() {
+        assertFails(1915217, "WHOLE: the primary has a source");
+    }
+
+    /** The replica had left the acknowledgers before its restart, so it cannot have lost an acknowledged commit. */
+    @Test
+    void aReplicaThatHasJustEndedAPlannedRestartStillPreventsAFailover() {
+        assertFails(1919335, "RECOVER");
+    }
+
+    @Test
+    void theRepairOfAMariaDbReplicaWithTheOnlyAcknowledgedCopyStillWaits() {
+        assertFails(1919942, "REPAIR");
+    }
+
+    /** With two added faults. */
+    private static void assertFails(long seed, String violation) {
+        assertThat(Scenario.run(Plan.draw(seed), 2).failure()).get().asString().contains(violation);
     }
 }
