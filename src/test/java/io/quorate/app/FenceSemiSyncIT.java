@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.app.cluster.SmallDisk;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.demo.sandbox.LosslessSemiSync;
@@ -20,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,10 +42,7 @@ class FenceSemiSyncIT {
                 writers.connectTo(primary);
             }
             LosslessSemiSync.setSourceEnabled(primary, true);
-            String waitingWriters = "SELECT MIN(command = 'Query' AND time_ms > 500)"
-                    + " FROM information_schema.processlist WHERE user = 'shop'";
-            awaitThat("every client waits")
-                    .until(() -> primary.queryOne(waitingWriters).orElseThrow().equals("1"));
+            awaitThat("every client waits").until(() -> areAllWritersWaiting(primary));
             long rows = writers.acknowledgedRows();
 
             fence(first, second, Duration.ofSeconds(30));
@@ -54,6 +53,43 @@ class FenceSemiSyncIT {
             assertThat(writers.acknowledgedRows()).isEqualTo(rows);
             assertThat(first.probe().semiSync().sourceActive()).isTrue();
         }
+    }
+
+    /** A killed session that waited for space repeats its write, and then waits for no replica on behalf of its group. */
+    @Test
+    void aFenceAcknowledgesNoCommitThatWaitedForDiskSpace() throws ServerException {
+        SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
+        try (SmallDisk disk = SmallDisk.mountFreezable(8);
+                SandboxServer primary = TestServers.sandbox(MARIADB)
+                        .start(ServerSpec.of(MARIADB)
+                                .with(LosslessSemiSync.options(MARIADB))
+                                .with("log-bin=" + disk.folder().resolve("binlog")));
+                ConcurrentWriters writers = new ConcurrentWriters(primary);
+                ServerWriter first = MySqlFixture.operationsGateway(primary.key());
+                ServerWriter second = MySqlFixture.operationsGateway(primary.key())) {
+            for (int i = 0; i < 15; i++) {
+                writers.connectTo(primary);
+            }
+            primary.execute("SET GLOBAL binlog_commit_wait_count = 64", "SET GLOBAL binlog_commit_wait_usec = 100000");
+            disk.fill();
+            awaitThat("every client waits").until(() -> areAllWritersWaiting(primary));
+            LosslessSemiSync.setSourceEnabled(primary, true);
+            long rows = writers.acknowledgedRows();
+            disk.deleteFillerFile();
+
+            fence(first, second, Duration.ofSeconds(30));
+
+            first.clients().disconnect();
+            awaitThat("every client has its reply").until(writers::haveAllFailed);
+            assertThat(writers.acknowledgedRows()).isEqualTo(rows);
+        }
+    }
+
+    private static boolean areAllWritersWaiting(SandboxServer primary) {
+        return primary.queryOne(
+                        "SELECT MIN(command = 'Query' AND time_ms > 500) FROM information_schema.processlist WHERE user = 'shop'")
+                .orElseThrow()
+                .equals("1");
     }
 
     /** The fence spares the sessions of its own account, so a table lock of that account outlasts the statement. */

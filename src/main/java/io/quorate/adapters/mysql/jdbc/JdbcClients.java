@@ -64,7 +64,7 @@ final class JdbcClients implements Clients.Writer {
     private static final int NO_SUCH_THREAD = 1094;
 
     /**
-     * The session that waits for semi-sync comes last. On MariaDB, killing it ends the wait of its whole commit group,
+     * The session that waits for semi-sync or for disk space comes last. On MariaDB, killing it ends the wait of its whole commit group,
      * and a client that was still connected would be told that its commit succeeded.
      *
      * <p>A session in {@code CHANGE REPLICATION SOURCE} or {@code RESET REPLICA}, or their older forms, is spared.
@@ -76,7 +76,7 @@ final class JdbcClients implements Clients.Writer {
                     + " AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Connect')"
                     + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)"
                     + " AND COALESCE(info, '') NOT LIKE 'CHANGE %'" + " AND COALESCE(info, '') NOT LIKE 'RESET %'"
-                    + " ORDER BY state LIKE 'Waiting for semi-sync ACK%'";
+                    + " ORDER BY state LIKE 'Waiting for semi-sync ACK%' OR state LIKE '% space'";
 
     /**
      * Finds a statement that is setting the server read-only and has to wait. MySQL shows it waiting for a "global read
