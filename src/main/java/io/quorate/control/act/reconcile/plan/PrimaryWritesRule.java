@@ -66,7 +66,7 @@ final class PrimaryWritesRule {
         }
         boolean hasRestarted = Restarts.mayHaveStartedAfter(
                 facts.latestValidObservation().orElseThrow(), intent.tag().since());
-        boolean isLeftToRestartRules = hasRestarted && !mayCompleteFailover();
+        boolean isLeftToRestartRules = hasRestarted && !mayCompleteFailover() && !isTargetWritable();
         if (isLeftToRestartRules && !isTargetInDoubt()) {
             return Optional.of(removeTag);
         }
@@ -87,6 +87,12 @@ final class PrimaryWritesRule {
     /** A restarted primary is not reopened here, but its fenced candidate may prove to have taken writes. */
     private boolean mayCompleteFailover() {
         return intent.takeoverTargets().isEmpty() && !intent.possibleWriters().isEmpty() && mayResumeFailover();
+    }
+
+    private boolean isTargetWritable() {
+        return intent.takeoverTargets().stream()
+                .flatMap(target -> probedSinceLastAttempt(target).stream())
+                .anyMatch(target -> !target.isReadOnly());
     }
 
     private Optional<ServerRepair> converge() {

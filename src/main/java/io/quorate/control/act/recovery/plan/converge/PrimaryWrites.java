@@ -71,16 +71,21 @@ public final class PrimaryWrites {
         if (promotions.isEmpty() || intent.possibleWriters().size() != 1) {
             return reopening;
         }
-        Instance oldPrimary = unchangedPrimary()
-                .value()
-                .or(() -> unusedSinceRestart()
-                        .filter(server -> promotions.stream().noneMatch(RecoveryRecord::isPlanned)))
-                .orElse(null);
         Instance candidate = planContext
                 .requireReachable(intent.possibleWriters().get(0))
                 .value()
                 .orElse(null);
-        if (oldPrimary == null || candidate == null) {
+        if (candidate == null) {
+            return reopening;
+        }
+        // A takeover's read-only target may be ahead only because the restart has lost transactions.
+        boolean mayReplaceRestarted =
+                !candidate.isReadOnly() || promotions.stream().noneMatch(RecoveryRecord::isPlanned);
+        Instance oldPrimary = unchangedPrimary()
+                .value()
+                .or(() -> unusedSinceRestart().filter(server -> mayReplaceRestarted))
+                .orElse(null);
+        if (oldPrimary == null) {
             return reopening;
         }
         if (promotions.stream().allMatch(RecoveryRecord::isPlanned)) {
