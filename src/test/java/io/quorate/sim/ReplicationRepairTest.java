@@ -346,6 +346,20 @@ class ReplicationRepairTest {
         });
     }
 
+    @Test
+    void mariaDbRestartsItsOnlyAcknowledgerOnceCommitsNoLongerWaitForIt() {
+        Simulation.run(sim -> {
+            RepairScript script = new RepairScript(sim, Flavor.MARIADB, "db2");
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofSeconds(1));
+            startWithUnappliedRelayLogs(sim, script);
+
+            script.awaitRepaired("db2");
+
+            sim.settle();
+        });
+    }
+
     @ParameterizedTest
     @EnumSource(Flavor.class)
     void repointsALostReplicaEvenAfterTheRejoinPeriod(Flavor flavor) {

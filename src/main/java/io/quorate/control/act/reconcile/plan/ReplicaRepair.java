@@ -287,7 +287,13 @@ public record ReplicaRepair(
                 .filter(member -> member.isLastCheckValid() && !member.key().equals(primary))
                 .flatMap(member -> member.instance().stream())
                 .anyMatch(server -> retrievedButMissingOn(server, replica).isEmpty());
-        if (isAppliedOnAReplica || !replica.semiSync().replicaEnabled()) {
+        // Once commits no longer wait for the replica, each of them lacks a second copy for as long as it stays
+        // stopped.
+        boolean doCommitsWait = topology.member(source)
+                .flatMap(Member::instance)
+                .map(server -> server.semiSync().sourceActive())
+                .orElse(true);
+        if (isAppliedOnAReplica || !replica.semiSync().replicaEnabled() || !doCommitsWait) {
             return Optional.empty();
         }
         String reason = "starting it would discard relay logs with acknowledged commits that no replica has applied";
