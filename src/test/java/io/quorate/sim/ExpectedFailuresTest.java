@@ -180,26 +180,10 @@ class ExpectedFailuresTest {
         assertFails(1886164, "DO_NO_HARM");
     }
 
-    /** Only the former primary of a failover is tried five times a second. */
-    @Test
-    void aFailoverStillOverlooksADemotedPrimaryThatHasJustRestartedWritable() {
-        assertFails(1915542, "SINGLE_WRITER");
-    }
-
-    @Test
-    void aTakeoverWhosePrimaryRestartsAndWhoseTargetHangsStillNeedsAPerson() {
-        assertFails(1915217, "WHOLE: the primary has a source");
-    }
-
     /** The replica had left the acknowledgers before its restart, so it cannot have lost an acknowledged commit. */
     @Test
     void aReplicaThatHasJustEndedAPlannedRestartStillPreventsAFailover() {
         assertFails(1919335, "RECOVER");
-    }
-
-    @Test
-    void theRepairOfAMariaDbReplicaWithTheOnlyAcknowledgedCopyStillWaits() {
-        assertFails(1919942, "REPAIR");
     }
 
     /** With two added faults. */

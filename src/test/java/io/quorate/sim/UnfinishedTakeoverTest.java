@@ -342,4 +342,51 @@ class UnfinishedTakeoverTest {
             script.awaitCluster("db1", "db2");
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anOldPrimaryThatTheTakeoverHasLostIsSetReadOnlyAsSoonAsItReturns(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
+                            () -> sim.faults().kill("db1"));
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
+                    .containsExactly(sim.key("db1"));
+            sim.sleep(Duration.ofSeconds(11));
+
+            sim.faults().restart("db1", /* isWritable= */ true, 0);
+
+            assertThat(sim.waitUntil(sim.server("db1")::isReadOnly, Duration.ofMillis(500)))
+                    .isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, 0", "MYSQL, 1", "MARIADB, 0", "MARIADB, 1"})
+    void aTargetThatReturnsWritableTakesOverFromAPrimaryThatHasRestarted(Flavor flavor, int lostTransactions) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.faults().beforeStatement(RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE), () -> {
+                sim.faults().beginOutage("db2", Outage.HANG);
+                script.restart("db1", /* isWritable= */ false, lostTransactions);
+            });
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().endOutage("db2");
+            sim.await("the late statement", sim.server("db2")::isWritable);
+
+            sim.await("db2 to be detached", () -> sim.server("db2").source().isEmpty());
+
+            script.awaitCluster("db2", "db3");
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
 }

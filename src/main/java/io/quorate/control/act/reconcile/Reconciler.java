@@ -79,7 +79,7 @@ public final class Reconciler {
     /**
      * @param startOperation starts an operation; must not block
      * @param resumeRecovery starts a recovery that continues the given one; must not block
-     * @param onFencedServersChanged receives the fenced servers whenever that set changes
+     * @param onAwaitedServersChanged receives the servers that may return writable, whenever that set changes
      * @param probeNow asks for immediate probes
      */
     public Reconciler(
@@ -88,7 +88,7 @@ public final class Reconciler {
             ReadModel readModel,
             Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
             Consumer<RecoveryRecord> resumeRecovery,
-            Consumer<Set<InstanceKey>> onFencedServersChanged,
+            Consumer<Set<InstanceKey>> onAwaitedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
         this(
                 services,
@@ -96,7 +96,7 @@ public final class Reconciler {
                 new PublishedClusters(readModel),
                 startOperation,
                 resumeRecovery,
-                onFencedServersChanged,
+                onAwaitedServersChanged,
                 probeNow);
     }
 
@@ -106,7 +106,7 @@ public final class Reconciler {
             ClusterLookup clusters,
             Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
             Consumer<RecoveryRecord> resumeRecovery,
-            Consumer<Set<InstanceKey>> onFencedServersChanged,
+            Consumer<Set<InstanceKey>> onAwaitedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
         this.services = services;
         this.log = services.log();
@@ -115,7 +115,7 @@ public final class Reconciler {
         this.statuses = new TrackedStatuses(
                 log,
                 services.tasks(),
-                settings.failedPrimaryWaitPeriod().isZero() ? fencedServers -> {} : onFencedServersChanged);
+                settings.failedPrimaryWaitPeriod().isZero() ? servers -> {} : onAwaitedServersChanged);
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
         this.actions =

@@ -15,21 +15,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The server statuses that the leader enforces. Tells the probers which servers are fenced. Thread-safe. */
+/** The server statuses that the leader enforces. Tells the probers which servers may return writable. Thread-safe. */
 final class TrackedStatuses {
 
     private final ReplicatedLog log;
     private final Tasks tasks;
-    private final Consumer<Set<InstanceKey>> onFencedServersChanged;
+    private final Consumer<Set<InstanceKey>> onAwaitedServersChanged;
     private CompletableFuture<?> migration = CompletableFuture.completedFuture(null);
     private RecoveryHistory history = RecoveryHistory.EMPTY;
     private ServerStatuses statuses = ServerStatuses.EMPTY;
-    private Set<InstanceKey> lastFencedServers = Set.of();
+    private Set<InstanceKey> lastAwaitedServers = Set.of();
 
-    TrackedStatuses(ReplicatedLog log, Tasks tasks, Consumer<Set<InstanceKey>> onFencedServersChanged) {
+    TrackedStatuses(ReplicatedLog log, Tasks tasks, Consumer<Set<InstanceKey>> onAwaitedServersChanged) {
         this.log = log;
         this.tasks = tasks;
-        this.onFencedServersChanged = onFencedServersChanged;
+        this.onAwaitedServersChanged = onAwaitedServersChanged;
     }
 
     /**
@@ -41,7 +41,7 @@ final class TrackedStatuses {
     }
 
     /**
-     * Called while this node is not the leader. Tells the probers to stop watching for the return of fenced servers.
+     * Called while this node is not the leader. Tells the probers to stop watching for the return of those servers.
      */
     void resetAsFollower() {
         refresh(RecoveryHistory.EMPTY);
@@ -67,15 +67,20 @@ final class TrackedStatuses {
             if (statuses == previousStatuses) {
                 return statuses;
             }
-            Set<InstanceKey> fencedServers = statuses.all().stream()
-                    .filter(ServerStatus::isFenced)
+            Set<InstanceKey> awaitedServers = statuses.all().stream()
+                    .filter(TrackedStatuses::isAwaited)
                     .map(ServerStatus::key)
                     .collect(Collectors.toCollection(TreeSet::new));
-            if (!fencedServers.equals(lastFencedServers)) {
-                lastFencedServers = fencedServers;
-                onFencedServersChanged.accept(fencedServers);
+            if (!awaitedServers.equals(lastAwaitedServers)) {
+                lastAwaitedServers = awaitedServers;
+                onAwaitedServersChanged.accept(awaitedServers);
             }
         }
         return statuses;
+    }
+
+    /** A takeover does not fence the old primary that it has lost, and no failover of the successor probes that server. */
+    private static boolean isAwaited(ServerStatus status) {
+        return status.isFenced() || (status.isLeftBehind() && status.role() != ServerStatus.Role.REPLICA);
     }
 }
