@@ -209,19 +209,20 @@ final class EarlierCandidates {
                 state.failure.topology(),
                 probe,
                 () -> probeOthers(key).stream()
-                        .filter(other -> probe.isPresent() || !hasCopiedFrom(key, other))
+                        .filter(other -> probe.isPresent() || !wasBelow(key, other))
                         .toList(),
                 intent.current().primary().equals(key),
                 probe.filter(context::isReadOnlyAfterRestart).isPresent());
     }
 
-    /** Such a replica was below the donor before that became the candidate, and so does not show a promotion. */
-    private boolean hasCopiedFrom(InstanceKey donor, Instance replica) {
+    /** A replica that has always followed the candidate, or has copied from it earlier, does not show a promotion. */
+    private boolean wasBelow(InstanceKey candidate, Instance replica) {
         // An entry that is derived from an older format has no previous state, and lists every replica as a donor.
         return intent.current()
                 .server(replica.key())
                 .filter(entry -> entry.previous().isPresent())
-                .filter(entry -> entry.isRollback() && entry.interimSources().contains(donor))
+                .filter(entry -> entry.previousSource().equals(Optional.of(candidate))
+                        || (entry.isRollback() && entry.interimSources().contains(candidate)))
                 .isPresent();
     }
 
