@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Finds the servers that took part in an operation or recovery that has just ended, that have just become a primary,
@@ -52,6 +53,17 @@ final class ChangedServers {
         }
         if (!dueServers.isEmpty()) {
             probers.probeNow(dueServers);
+        }
+    }
+
+    /** For a new leader. An operation of the previous one may have changed its servers, and could not unlock them. */
+    void probeLocked(ReplicatedState state, Instant now) {
+        Set<InstanceKey> locked = state.metadata().maintenances().values().stream()
+                .filter(maintenance -> maintenance.isLockAt(now))
+                .map(Maintenance::key)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!locked.isEmpty()) {
+            probers.probeNow(locked);
         }
     }
 

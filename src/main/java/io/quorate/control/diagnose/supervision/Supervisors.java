@@ -374,6 +374,7 @@ public final class Supervisors {
         mailbox.execute(() -> {
             if (log.leadership().epoch() == epoch) {
                 caughtUpEpoch = OptionalLong.of(epoch);
+                changedServers.probeLocked(log.state(), clock.instant());
                 checkInterruptedRecoveries();
             }
         });

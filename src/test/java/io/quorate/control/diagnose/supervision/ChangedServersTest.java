@@ -13,6 +13,7 @@ import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
@@ -129,5 +130,15 @@ class ChangedServersTest {
     private void advanceOneSecond() {
         now = now.plusSeconds(1);
         mailbox.fireDueTimers();
+    }
+
+    @Test
+    void aNewLeaderProbesTheServersOfUnfinishedOperations() {
+        log.propose(new LockServers(
+                new TreeSet<>(Set.of(DB2)), "n1", "add" + Maintenance.LOCK_MARK, now, now.plusSeconds(30)));
+
+        changes.probeLocked(log.state(), now);
+
+        assertThat(probers.probeNowRequests).containsExactly(Set.of(DB2));
     }
 }
