@@ -1,5 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -13,10 +14,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingRestart;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,17 +43,25 @@ final class SemiSyncReplicaRule {
                 .map(SemiSyncReplicaRule::repair);
     }
 
-    /** The replicas that this server had as the primary, and that belong below its successor. */
+    /** The replicas that this server had as the primary, and that its failover or takeover could not move. */
     private static List<InstanceKey> replicasLeftBehind(ServerFacts facts, Topology cluster) {
+        Optional<Instant> demotedAt =
+                FormerPrimaries.statusOf(facts.state(), facts.key()).map(ServerStatus::since);
         return cluster.replicasOf(facts.key()).stream()
                 .filter(replica -> !SemiSyncCluster.isConnected(replica))
+                .filter(replica ->
+                        demotedAt.filter(time -> isUnseenSince(replica, time)).isPresent()
+                                || facts.statuses()
+                                        .of(replica.key())
+                                        .filter(status -> status.isUnresolved()
+                                                && status.failed().equals(facts.key()))
+                                        .isPresent())
                 .map(Member::key)
-                .filter(replica -> facts.statuses()
-                        .of(replica)
-                        .filter(status ->
-                                status.isUnresolved() && status.failed().equals(facts.key()))
-                        .isPresent())
                 .toList();
+    }
+
+    private static boolean isUnseenSince(Member replica, Instant time) {
+        return replica.observation().lastSeen().map(time::isAfter).orElse(true);
     }
 
     private static boolean isAllowed(ServerFacts facts, Topology cluster) {
