@@ -174,10 +174,10 @@ class ExpectedFailuresTest {
         });
     }
 
-    /** A read on the statement's own connection could show that the server was writable. */
+    /** The commit times in the binary logs would show that the replica has the new transactions. */
     @Test
-    void aPrimaryThatRestartsJustAsAForcedFailoverClosesItStillStaysReadOnly() {
-        assertFails(1886164, "DO_NO_HARM");
+    void aPrimaryThatRestartsIntactDuringItsForcedFailoverStillSeemsToHaveReusedGtids() {
+        assertFails(1927013, "WHOLE: the sound server a1");
     }
 
     /** The replica had left the acknowledgers before its restart, so it cannot have lost an acknowledged commit. */

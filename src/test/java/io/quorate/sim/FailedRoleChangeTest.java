@@ -573,4 +573,22 @@ class FailedRoleChangeTest {
             }
         });
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPrimaryThatRestartsJustBeforeAForcedFailoverClosesItEndsAsItStarted(boolean isWritable) {
+        Simulation.run(sim -> {
+            start(sim, Setup.ASYNCHRONOUS);
+            sim.faults().beginOutage("db1", Outage.POWER_OFF);
+            sim.faults().runAfter(Duration.ofMillis(1500), () -> sim.faults().restart("db1", isWritable, 0));
+            sim.faults()
+                    .beforeStatement(
+                            on("db1", Kind.SET_READ_ONLY), () -> sim.faults().kill("db2"));
+
+            runAndFail(sim, RoleChange.FORCED_FAILOVER);
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(sim.server("db1").isWritable()).isEqualTo(isWritable);
+        });
+    }
 }

@@ -63,6 +63,11 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
         return setReadOnly(FENCING_TIMEOUT, /* isForced= */ false);
     }
 
+    /** Reads the status on the statement's own connection, because the server may have restarted since any probe. */
+    public Plan readStatusAndSetReadOnly() {
+        return setReadOnly(FENCING_TIMEOUT, /* isForced= */ false, new Step.ReadPositions(failure.failed()));
+    }
+
     /**
      * For a primary that returns when the promotion can no longer be undone. Its semi-sync commits wait for replicas that are
      * stopped, so the plan releases those commits, as a fence does.
@@ -79,18 +84,13 @@ public record FencingSteps(RecoveryPolicy policy, PrimaryFailure failure) {
         return setReadOnly(Duration.ofSeconds(1), /* isForced= */ false);
     }
 
-    private Plan setReadOnly(Duration timeout, boolean isForced) {
+    private Plan setReadOnly(Duration timeout, boolean isForced, Step... firstSteps) {
+        InstanceKey key = failure.failed();
+        List<Step> steps = new ArrayList<>(List.of(firstSteps));
+        steps.add(new Step.SetReadOnly(key, /* readOnly= */ true, /* superReadOnly= */ true, timeout, isForced));
         return Plan.of(Stage.of(
-                "Try to set " + failure.failed() + " read-only",
-                ServerSteps.of(
-                        failure.failed(),
-                        FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(
-                                failure.failed(),
-                                /* readOnly= */ true,
-                                /* superReadOnly= */ true,
-                                timeout,
-                                isForced))));
+                "Try to set " + key + " read-only",
+                ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps.toArray(Step[]::new))));
     }
 
     /**

@@ -77,7 +77,7 @@ final class FailoverState {
     /** Whether the old primary came back after a candidate was reset, and may have been set read-only. */
     boolean hasPrimaryReturnedLate;
 
-    /** When that primary was last found writable. Only this tells Quorate's {@code read_only} from that of a restart. */
+    /** When the old primary was last found writable. Only this tells Quorate's {@code read_only} from that of a restart. */
     Optional<Instant> primaryWritableAt = Optional.empty();
 
     FailoverState(RecoveryContext context) {

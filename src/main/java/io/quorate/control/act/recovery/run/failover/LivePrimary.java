@@ -5,8 +5,10 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
+import io.quorate.control.act.recovery.plan.failover.FencingSteps;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -18,6 +20,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
@@ -116,16 +119,16 @@ final class LivePrimary {
         if (wasWritable && isReachable) {
             recordPendingUndo(failure, startedAt);
         }
-        PlanReport report = context.run(
-                cannotCommit
-                        ? state.fencing().setReadOnlyQuickly()
-                        : state.fencing().setReadOnly());
+        PlanReport report = context.run(readOnlyPlan());
         if (report.guardRejection().isPresent()) {
             throw FailoverAborted.interrupted(report.guardRejection().get());
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
             hasConfirmedReadOnly = true;
+            state.primaryWritableAt = Optional.ofNullable(report.statuses().get(failure.failed()))
+                    .filter(status -> !status.isReadOnly())
+                    .map(status -> context.tasks().instant());
             if (wasWritable && !isReachable) {
                 recordPendingUndo(failure, startedAt);
             }
@@ -144,6 +147,14 @@ final class LivePrimary {
                 context.record(warning);
             }
         }
+    }
+
+    private Plan readOnlyPlan() {
+        FencingSteps steps = state.fencing();
+        if (request.primaryCannotWrite()) {
+            return steps.setReadOnlyQuickly();
+        }
+        return request.primaryRefusesClients() ? steps.setReadOnly() : steps.readStatusAndSetReadOnly();
     }
 
     /** Probes cannot judge a later restart if a replica fetches the server's new commits first. */
@@ -249,7 +260,9 @@ final class LivePrimary {
         if (!undo.restoresWrites() && !state.hasPrimaryReturnedLate) {
             return Optional.empty();
         }
-        return restoreFaultyPrimary(writes).or(() -> recordLateReturn(writes)).or(() -> restoreTaggedPrimary(writes));
+        return restoreFaultyPrimary(writes)
+                .or(() -> state.hasPrimaryReturnedLate ? recordLateReturn(writes) : recordWritableRestart(writes))
+                .or(() -> restoreTaggedPrimary(writes));
     }
 
     /** The primary, if an interrupted attempt may have set it read-only on its return. That attempt has left no record of it. */
@@ -304,7 +317,7 @@ final class LivePrimary {
     /** Setting a returned primary read-only suspends its semi-sync if commits are waiting, and may fail to restore it. */
     private Optional<String> recordLateReturn(PausedWrites writes) {
         Member primary = request.topology().member(state.failure.failed()).orElse(null);
-        if (!state.hasPrimaryReturnedLate || primary == null) {
+        if (primary == null) {
             return Optional.empty();
         }
         Instance before =
@@ -317,6 +330,23 @@ final class LivePrimary {
                 .flatMap(writableAt -> afterWritableRestart(before, seenAt, writableAt))
                 .orElse(seenAt);
         return writes.commit(primary.key(), since, before.semiSync().sourceEnabled());
+    }
+
+    /** The tag of a forced failover can predate the process that the failover has set read-only. */
+    private Optional<String> recordWritableRestart(PausedWrites writes) {
+        Observation last = request.topology()
+                .member(state.failure.failed())
+                .map(Member::observation)
+                .orElse(null);
+        if (last == null || last.instance().isEmpty() || last.lastSeen().isEmpty()) {
+            return Optional.empty();
+        }
+        Instance before = last.instance().get();
+        return state.primaryWritableAt
+                .flatMap(writableAt ->
+                        afterWritableRestart(before, last.lastSeen().get(), writableAt))
+                .flatMap(since ->
+                        writes.commit(before.key(), since, before.semiSync().sourceEnabled()));
     }
 
     /**
