@@ -126,6 +126,7 @@ final class CheckedCluster {
                 .filter(server -> server != primary && !server.isDelayed())
                 .filter(server -> !needsOtherDataCenter
                         || !(server.dataCenter().isEmpty()
+                                || primary.dataCenter().isEmpty()
                                 || server.dataCenter().equals(primary.dataCenter())))
                 .count();
         return count >= (primary.flavor() == Flavor.MARIADB ? 1 : setting(DurabilityKeys.ACKNOWLEDGEMENTS));
