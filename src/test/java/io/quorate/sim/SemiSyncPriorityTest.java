@@ -9,7 +9,9 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -76,6 +78,26 @@ class SemiSyncPriorityTest {
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             assertThat(sim.recoveries()).anyMatch(recovery -> recovery.kind() == RecoveryKind.SEMI_SYNC);
             script.awaitCluster(primaryDies ? "db2" : "db1", "db3");
+        });
+    }
+
+    @Test
+    void commitsAreReleasedWhileAFrozenReplicaStillCountsAsAClient() {
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.servers().forEach(server -> server.setSemiSyncPriority(1));
+            sim.server("db2").enableSemiSyncReplica();
+            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
+            sim.configure(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS, true);
+            script.start();
+            sim.faults().beginOutage("db2", Faults.Outage.HANG);
+            Write write = sim.network().addClient("tester").write(sim.server("db1"));
+            sim.await("the commit on db3", () -> sim.server("db3").hasReceived(write));
+
+            sim.server("db3").enableSemiSyncReplica();
+
+            sim.await("the commit", write::isAcknowledged);
         });
     }
 }

@@ -23,6 +23,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.health.SemiSyncCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +61,8 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         List<SemiSyncBalance.SemiSyncChange> requiredChanges = requiredChanges(semiSync, planContext);
         if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || requiredChanges.isEmpty()) {
             // A release would not cure a surplus of replicas, and must not be reported as its recovery.
-            boolean hasSurplus = rule == SemiSyncRule.EXACT && semiSync.sourceClients() > semiSync.waitForReplicas();
+            boolean hasSurplus = rule == SemiSyncRule.EXACT
+                    && semiSync.sourceClients() - countUnreachableClients(planContext) > semiSync.waitForReplicas();
             return CommitRelease.plan(primary, planContext.replicasOf(key))
                     .filter(step -> !hasSurplus)
                     .<PlanningResult>map(step -> new Ready(
@@ -95,6 +97,14 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
                         ? stepsForChanges(requiredChanges, /* isEnabling= */ false, planContext)
                         : List.of());
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
+    }
+
+    /** The primary counts a frozen replica for as long as its connection lasts. */
+    private long countUnreachableClients(PlanContext planContext) {
+        return planContext.replicasOf(key).stream()
+                .filter(replica -> !replica.isLastCheckValid()
+                        && SemiSyncCluster.semiSync(replica).mayAcknowledge())
+                .count();
     }
 
     private Stage releaseStage(Step release, ServerSteps.FailurePolicy failurePolicy) {
