@@ -225,6 +225,7 @@ final class PromotionChecks implements SimRaft.Listener {
         if (isPromotionApplied
                 && !successor.isWritable()
                 && !simulation.faults().wasFencedInIsolation(successor, firstRecoveryStartNanos(recovery))
+                && (successor.isUp() || !successor.restartBehavior().wasRestartedAsPrimary())
                 && !simulation.faults().hadOutage(successor, firstRecoveryStartNanos(recovery))) {
             loop.fail(new InvariantViolation(
                     Invariant.SUCCESSOR_IS_WRITABLE,

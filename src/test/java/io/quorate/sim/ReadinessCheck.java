@@ -60,7 +60,8 @@ final class ReadinessCheck {
                         .anyMatch(server -> server.isApplierBroken()
                                 || server.isDelayed()
                                 || simulation.tags(server.name()).containsKey(IncompleteData.TAG)
-                                || simulation.faults().hasErrantTransactions(server));
+                                || simulation.faults().hasErrantTransactions(server)
+                                || !primary.heldWrites().containsAll(server.heldWrites()));
         simulation.traceSetup("readiness of " + primary + ": " + forecast.state() + ", " + forecast.description()
                 + ", obstacle " + forecast.obstacle().orElse(null) + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
