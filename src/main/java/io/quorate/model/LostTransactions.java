@@ -86,11 +86,23 @@ public final class LostTransactions {
 
     /** Whether a replica has not read from the primary since that server's restart, and holds nothing that the restart has lost. */
     public static boolean isUnaffectedByRestart(Observation replica, Instance primary, Instant probedAt) {
+        return replica.lastSeen()
+                        .filter(latestStartTime(primary, probedAt)::isBefore)
+                        .isPresent()
+                && heldOnlySurvivingTransactions(replica, primary);
+    }
+
+    /** Whether a replica's latest probe shows a stopped I/O thread, and nothing that the primary's restart has lost. */
+    public static boolean wasStoppedWithoutLoss(Observation replica, Instance primary) {
+        return replica.channel()
+                        .filter(channel -> !channel.ioThread().isRunning())
+                        .isPresent()
+                && heldOnlySurvivingTransactions(replica, primary);
+    }
+
+    private static boolean heldOnlySurvivingTransactions(Observation replica, Instance primary) {
         return replica.channel()
                         .filter(channel -> isBeforeStart(channel.readCoordinates(), primary))
-                        .isPresent()
-                && replica.lastSeen()
-                        .filter(latestStartTime(primary, probedAt)::isBefore)
                         .isPresent()
                 && replica.instance()
                         .flatMap(LostTransactions::receivedGtids)

@@ -88,7 +88,8 @@ record LostTransactionTracker(
 
     /**
      * Whether the primary's latest restart is known to have lost nothing that one of these replicas had received. A primary
-     * that syncs every commit sends none before it is durable, so an unreachable replica need not confirm that.
+     * that syncs every commit sends none before it is durable. An unreachable replica then need not confirm that, and a
+     * stopped one needs no probe after the restart.
      */
     boolean isIntact(Instance primary, List<Member> replicas) {
         BinlogStart start = primary.gtid().binlogStart().orElse(null);
@@ -96,9 +97,11 @@ record LostTransactionTracker(
             return false;
         }
         Predicate<Member> confirms = replica -> start.equals(survivedRestarts.get(replica.key()));
+        Predicate<Member> isAway = replica ->
+                !replica.isLastCheckValid() || LostTransactions.wasStoppedWithoutLoss(replica.observation(), primary);
         boolean syncs = SettingRule.syncsEveryCommit(primary.settings());
         return replicas.stream().anyMatch(confirms)
-                && replicas.stream().allMatch(confirms.or(replica -> syncs && !replica.isLastCheckValid()))
+                && replicas.stream().allMatch(confirms.or(replica -> syncs && isAway.test(replica)))
                 && replicas.stream().noneMatch(replica -> affectedReplicas.containsKey(replica.key()));
     }
 
