@@ -47,6 +47,14 @@ public enum FindingCode {
             WARNING,
             OUTSIDE,
             "A proxy cannot be controlled, or the path through it cannot be checked. Info if it has no `writerAddress`."),
+    PROXY_LACKS_SERVER(
+            WARNING,
+            OUTSIDE,
+            "A proxy cannot send writes to a server, so a failover to that server would not end the outage."),
+    REPLICATION_PASSWORD_STALE(
+            WARNING,
+            OUTSIDE,
+            "A stored or configured replication password no longer works, so a replica could not reconnect."),
     FENCE_UNCONFIRMED(WARNING, OUTSIDE, "A former primary has not been seen read-only since the failover."),
     DURABILITY_AT_RISK(
             WARNING, OUTSIDE, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),
@@ -108,6 +116,13 @@ public enum FindingCode {
     PUBLISHING_FAILED(CRITICAL, OUTSIDE, "The primaries' addresses cannot be written to an external store."),
     NODE_UNHEALTHY(WARNING, OUTSIDE, "A node fails a health check. Critical if that prevents failovers."),
     NODE_UNREACHABLE(WARNING, OUTSIDE, "The leader has not heard from a node."),
+    RELOAD_FAILED(WARNING, OUTSIDE, "A node has rejected its configuration file, and would not start with it."),
+    SETTINGS_DIFFER(
+            WARNING, OUTSIDE, "The nodes differ in a safety setting, so a change of leader changes what Quorate does."),
+    BACKEND_NOT_SHARED(
+            CRITICAL,
+            OUTSIDE,
+            "The backend's tables exist only on one SQL node of an NDB cluster, so several nodes can lead."),
     CERTIFICATE_EXPIRING(
             WARNING,
             OUTSIDE,
