@@ -27,6 +27,11 @@ public interface LogProvider {
     /** The reason why the log is temporarily unavailable; empty if it is available. */
     Optional<String> unavailabilityReason();
 
+    /** Why some nodes of a shared backend may not see this node's log; empty if there is no such risk. */
+    default Optional<String> sharingProblem() {
+        return Optional.empty();
+    }
+
     ReplicatedLog log();
 
     /** The name under which this node appears in stored records. */

@@ -162,6 +162,11 @@ public final class SharedLogProvider implements LogProvider {
     }
 
     @Override
+    public Optional<String> sharingProblem() {
+        return log.sharingProblem();
+    }
+
+    @Override
     public ReplicatedLog log() {
         return log;
     }

@@ -172,13 +172,17 @@ public final class MysqlConnections {
     }
 
     public JournalException toJournalException(String action, SQLException e) {
+        return toJournalException(
+                action, e, "Check that the server is running and that the account has the required privileges");
+    }
+
+    /** Uses the given remedy unless a more specific one is known for the error. */
+    public JournalException toJournalException(String action, SQLException e, String remedy) {
         return new JournalException(
                 "The journal in " + name() + " failed while " + action + ": " + errorSummary(e) + " (SQL state "
                         + e.getSQLState() + ", error " + e.getErrorCode()
                         + "). "
-                        + Remedies.of(e)
-                                .orElse(
-                                        "Check that the server is running and that the account has the required privileges")
+                        + Remedies.of(e).orElse(remedy)
                         + ".",
                 e);
     }

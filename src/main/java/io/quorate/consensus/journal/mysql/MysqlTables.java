@@ -14,7 +14,8 @@ import java.util.List;
  */
 public final class MysqlTables {
 
-    public static final String ENGINE = " ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin ROW_FORMAT=DYNAMIC";
+    /** Names no engine: the session's default is InnoDB, unless a shared backend selects NDB. */
+    public static final String OPTIONS = " DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin ROW_FORMAT=DYNAMIC";
 
     private static final String METADATA_COLUMNS =
             " meta_ser_id INT NULL, meta_ser_manifest VARCHAR(1000) NULL, meta_payload LONGBLOB NULL,";
@@ -23,23 +24,23 @@ public final class MysqlTables {
             "CREATE TABLE IF NOT EXISTS journal_stream ("
                     + "id BIGINT NOT NULL PRIMARY KEY, persistence_id VARBINARY(" + Schema.MAX_ID_BYTES
                     + ") NOT NULL, highest_nr BIGINT NOT NULL, deleted_to BIGINT NOT NULL,"
-                    + " UNIQUE KEY journal_stream_persistence_id (persistence_id))" + ENGINE,
+                    + " UNIQUE KEY journal_stream_persistence_id (persistence_id))" + OPTIONS,
             "CREATE TABLE IF NOT EXISTS journal_event ("
                     + "stream_id BIGINT NOT NULL, sequence_nr BIGINT NOT NULL, previous_nr BIGINT NOT NULL,"
                     + " written_at BIGINT NOT NULL, writer VARCHAR(100) NOT NULL, manifest VARCHAR(1000) NOT NULL,"
                     + " ser_id INT NOT NULL, ser_manifest VARCHAR(1000) NOT NULL, payload LONGBLOB NOT NULL,"
                     + METADATA_COLUMNS
-                    + " crc32c BIGINT NOT NULL, PRIMARY KEY (stream_id, sequence_nr))" + ENGINE,
+                    + " crc32c BIGINT NOT NULL, PRIMARY KEY (stream_id, sequence_nr))" + OPTIONS,
             "CREATE TABLE IF NOT EXISTS journal_snapshot ("
                     + "id BIGINT NOT NULL PRIMARY KEY, stream_id BIGINT NOT NULL, sequence_nr BIGINT NOT NULL,"
                     + " created_at BIGINT NOT NULL, ser_id INT NOT NULL, ser_manifest VARCHAR(1000) NOT NULL,"
                     + " size BIGINT NOT NULL," + METADATA_COLUMNS
-                    + " crc32c BIGINT NOT NULL, UNIQUE KEY journal_snapshot_nr (stream_id, sequence_nr))" + ENGINE,
+                    + " crc32c BIGINT NOT NULL, UNIQUE KEY journal_snapshot_nr (stream_id, sequence_nr))" + OPTIONS,
             "CREATE TABLE IF NOT EXISTS journal_snapshot_chunk ("
                     + "snapshot_id BIGINT NOT NULL, no INT NOT NULL, bytes LONGBLOB NOT NULL,"
-                    + " PRIMARY KEY (snapshot_id, no))" + ENGINE,
+                    + " PRIMARY KEY (snapshot_id, no))" + OPTIONS,
             "CREATE TABLE IF NOT EXISTS journal_owner ("
-                    + "id INT NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL, holder VARCHAR(500) NOT NULL)" + ENGINE,
+                    + "id INT NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL, holder VARCHAR(500) NOT NULL)" + OPTIONS,
             "INSERT IGNORE INTO journal_owner (id, epoch, holder) VALUES (1, 0, '')");
 
     private MysqlTables() {}

@@ -14,7 +14,7 @@ public final class LeaseTable {
     static final String CREATE =
             "CREATE TABLE IF NOT EXISTS journal_lease (id INT NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL,"
                     + " version BIGINT NOT NULL, holder VARCHAR(64) NOT NULL, successor VARCHAR(64) NOT NULL,"
-                    + " millis BIGINT NOT NULL, log_hash BIGINT NOT NULL)" + MysqlTables.ENGINE;
+                    + " millis BIGINT NOT NULL, log_hash BIGINT NOT NULL)" + MysqlTables.OPTIONS;
 
     static final String INSERT_INITIAL_ROW = "INSERT IGNORE INTO journal_lease VALUES (1, 0, 0, '', '', 0, 0)";
 
@@ -25,14 +25,26 @@ public final class LeaseTable {
      */
     static final String EPOCH_CONDITION = "(SELECT epoch FROM journal_lease WHERE id = 1) = ?";
 
+    /** Locks the rows in the order in which a writer does. */
     private static final String SELECT =
-            "SELECT l.epoch, l.version, l.holder, l.successor, l.millis, o.epoch, s.highest_nr, l.log_hash"
+            "SELECT STRAIGHT_JOIN l.epoch, l.version, l.holder, l.successor, l.millis, o.epoch, s.highest_nr, l.log_hash"
                     + " FROM journal_lease l, journal_owner o, journal_stream s WHERE l.id = 1 AND o.id = 1 AND s.persistence_id = ?";
 
     private LeaseTable() {}
 
-    public static Lease read(Session session) throws SQLException {
-        return select(session, SELECT);
+    /** Reads the lease and the end of the log as one commit left them. */
+    public static Lease read(SharedStore store) {
+        return store.run(session -> read(store, session));
+    }
+
+    static Lease read(SharedStore store, Session session) throws SQLException {
+        return select(session, SELECT + store.consistentReadClause());
+    }
+
+    /** Like {@link #read(SharedStore)}, but takes no lock if the lease is unchanged, and so waits for no paused leader. */
+    public static Lease poll(SharedStore store, Lease knownLease) {
+        Lease lease = store.run(session -> select(session, SELECT));
+        return store.hasConsistentReads() || lease.equals(knownLease) ? lease : read(store);
     }
 
     private static Lease select(Session session, String sql) throws SQLException {

@@ -35,7 +35,7 @@ public final class NodeTable {
     static final String CREATE =
             "CREATE TABLE IF NOT EXISTS journal_node (token VARCHAR(64) NOT NULL PRIMARY KEY, name TEXT NOT NULL,"
                     + " uri TEXT NOT NULL, version TEXT NOT NULL, log_format INT NOT NULL, applied_nr BIGINT NOT NULL,"
-                    + " seen_at BIGINT NOT NULL)" + MysqlTables.ENGINE;
+                    + " seen_at BIGINT NOT NULL)" + MysqlTables.OPTIONS;
 
     /**
      * A node appends this text and its failed health checks to the version column. This is compatible with older nodes,

@@ -23,7 +23,7 @@ public final class RequestTable {
     static final String CREATE =
             "CREATE TABLE IF NOT EXISTS journal_request (sender VARCHAR(64) NOT NULL PRIMARY KEY, nr BIGINT NOT NULL,"
                     + " epoch BIGINT NOT NULL, kind VARCHAR(32) NOT NULL, payload LONGBLOB NOT NULL, result LONGBLOB NULL)"
-                    + MysqlTables.ENGINE;
+                    + MysqlTables.OPTIONS;
 
     private RequestTable() {}
 
@@ -56,12 +56,13 @@ public final class RequestTable {
                 request.epoch());
     }
 
-    public static Optional<Reply> readReply(Session session, String sender) throws SQLException {
-        return session
-                .query(
-                        "SELECT nr, result FROM journal_request WHERE sender = ?",
+    /** Waits for a reply that is being committed, because the sender repeats a request that an ended epoch left unanswered. */
+    public static Optional<Reply> readReply(SharedStore store, String sender) {
+        return store
+                .run(session -> session.query(
+                        "SELECT nr, result FROM journal_request WHERE sender = ?" + store.consistentReadClause(),
                         row -> new Reply(row.getLong(1), Optional.ofNullable(row.getBytes(2))),
-                        sender)
+                        sender))
                 .stream()
                 .findFirst();
     }

@@ -11,10 +11,13 @@ import io.quorate.consensus.journal.store.SnapshotRow;
 import io.quorate.consensus.journal.store.SnapshotTable;
 import io.quorate.consensus.journal.store.StreamState;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The entries and snapshots of a shared backend. A node with {@code LogMode: single} writes the same rows, so a
@@ -42,6 +45,8 @@ public final class SharedJournal {
     private static final SnapshotRange ALL_SNAPSHOTS = new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
     private static final int ENTRIES_PER_DELETE = 100;
     private static final int CHUNKS_PER_DELETE = 8;
+    private static final Duration REREAD_FOR = Duration.ofSeconds(2);
+    private static final Duration REREAD_PAUSE = Duration.ofMillis(20);
 
     private final SharedStore store;
     private final EventTable events;
@@ -60,35 +65,66 @@ public final class SharedJournal {
      */
     public Tail readAfter(SharedLogPosition appliedPosition) {
         return store.read(session -> {
-            Lease lease = LeaseTable.read(session);
-            boolean isDiverged = lease.logEnd().index() < appliedPosition.index();
-            if (!isDiverged
-                    && appliedPosition.index() > 0
-                    && appliedPosition.index() >= streamState(session).deletedTo()) {
-                List<EventRow> entries = entriesAfter(session, appliedPosition.index());
-                if (lease.wasBypassedBySingleNode()
-                        || appliedPosition.after(entries).equals(lease.logEnd())) {
-                    return new Tail(lease, false, false, Optional.empty(), entries);
+            OptionalLong deadline = OptionalLong.empty();
+            while (true) {
+                try {
+                    return readTail(session, appliedPosition);
+                } catch (JournalDamagedException e) {
+                    // Without consistent reads, rows also seem to be missing during a commit or a compaction.
+                    long now = System.nanoTime();
+                    deadline = OptionalLong.of(deadline.orElse(now + REREAD_FOR.toNanos()));
+                    if (store.hasConsistentReads() || now - deadline.getAsLong() > 0) {
+                        throw e;
+                    }
+                    LockSupport.parkNanos(REREAD_PAUSE.toNanos());
                 }
-                isDiverged = true;
             }
-            Optional<SnapshotRow.Loaded> snapshot = snapshots.newest(session, PERSISTENCE_ID, ALL_SNAPSHOTS);
-            long from = snapshot.map(loaded -> loaded.row().sequenceNr()).orElse(0L);
-            if (from < streamState(session).deletedTo()) {
-                throw JournalDamagedException.at(
-                        store.name(), PERSISTENCE_ID, from, "the snapshot that covers the deleted entries is missing");
-            }
-            return new Tail(lease, true, isDiverged, snapshot, entriesAfter(session, from));
         });
+    }
+
+    /** Is correct even if the leader commits between or during the statements, because committed entries never change. */
+    private Tail readTail(Session session, SharedLogPosition appliedPosition) throws SQLException {
+        Lease lease = LeaseTable.read(store, session);
+        boolean isDiverged = lease.logEnd().index() < appliedPosition.index();
+        if (!isDiverged
+                && appliedPosition.index() > 0
+                && appliedPosition.index() >= streamState(session).deletedTo()) {
+            List<EventRow> entries = entriesAfter(session, appliedPosition.index(), lease);
+            if (lease.wasBypassedBySingleNode()
+                    || appliedPosition.after(entries).equals(lease.logEnd())) {
+                return new Tail(lease, false, false, Optional.empty(), entries);
+            }
+            isDiverged = true;
+        }
+        Optional<SnapshotRow.Loaded> snapshot = snapshots.newest(session, PERSISTENCE_ID, ALL_SNAPSHOTS);
+        long from = snapshot.map(loaded -> loaded.row().sequenceNr()).orElse(0L);
+        // The snapshot may be newer than the first reading of the lease.
+        Lease laterLease = LeaseTable.read(store, session);
+        return new Tail(laterLease, true, isDiverged, snapshot, entriesAfter(session, from, laterLease));
     }
 
     private StreamState streamState(Session session) throws SQLException {
         return events.find(session, PERSISTENCE_ID, /* forUpdate= */ false).orElseThrow();
     }
 
-    private List<EventRow> entriesAfter(Session session, long index) throws SQLException {
+    /** All entries after the index, up to the end that the lease records. Throws if any is missing. */
+    private List<EventRow> entriesAfter(Session session, long index, Lease lease) throws SQLException {
+        long end = lease.logEnd().index();
         List<EventRow> rows = new ArrayList<>();
-        events.replay(session, PERSISTENCE_ID, index + 1, Long.MAX_VALUE, Long.MAX_VALUE, rows::add);
+        events.replay(session, PERSISTENCE_ID, index + 1, end, Long.MAX_VALUE, rows::add);
+        // A replay skips deleted entries, so this check must follow it.
+        if (index < streamState(session).deletedTo()) {
+            throw JournalDamagedException.at(
+                    store.name(), PERSISTENCE_ID, index, "the snapshot that covers the deleted entries is missing");
+        }
+        long last = rows.isEmpty() ? index : rows.get(rows.size() - 1).sequenceNr();
+        if (last < end) {
+            throw JournalDamagedException.at(
+                    store.name(),
+                    PERSISTENCE_ID,
+                    last + 1,
+                    "events up to number " + end + " were written but are missing");
+        }
         return rows;
     }
 
@@ -116,8 +152,16 @@ public final class SharedJournal {
                 streamState.highestNr(),
                 streamId,
                 lease.epoch());
-        return Long.parseLong(session.queryText(
-                "SELECT COALESCE(MAX(sequence_nr), 0) FROM journal_snapshot WHERE stream_id = " + streamId));
+        // Waits for a snapshot that the former leader is still publishing, whose chunks would otherwise count as
+        // unused.
+        return session
+                .query(
+                        "SELECT sequence_nr FROM journal_snapshot WHERE stream_id = ?" + store.consistentReadClause(),
+                        row -> row.getLong(1),
+                        streamId)
+                .stream()
+                .max(Long::compare)
+                .orElse(0L);
     }
 
     public void append(Session session, long epoch, List<EventRow> rows) throws SQLException {

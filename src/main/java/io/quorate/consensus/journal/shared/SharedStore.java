@@ -19,12 +19,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One node's connection to a shared backend. Any failure drops the connection, so that a proxy or DNS can route the
  * next one to another server. Not thread-safe.
  */
 public final class SharedStore implements JournalStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedStore.class);
 
     /**
      * The error codes after which the transaction is known to be rolled back: 1213 for a deadlock or a Galera
@@ -38,6 +42,10 @@ public final class SharedStore implements JournalStore {
 
     private static final int CREATION_ATTEMPTS = 10;
 
+    private static final String NDB_REMEDY =
+            "The server is an SQL node of an NDB cluster, whose other SQL nodes would not"
+                    + " see InnoDB tables. Check the data nodes with ndb_mgm -e show, and the account's privileges";
+
     private final StoreSettings.Mysql settings;
     private final MysqlConnections connections;
     private final long idleTimeoutSeconds;
@@ -47,6 +55,7 @@ public final class SharedStore implements JournalStore {
     private boolean usesStatementBasedBinlog;
     private boolean mayHaveCommitted;
     private volatile int maxPayloadBytes = Integer.MAX_VALUE;
+    private volatile BackendEngines engines = BackendEngines.WITHOUT_NDB;
 
     /**
      * Creates the store without connecting.
@@ -76,7 +85,9 @@ public final class SharedStore implements JournalStore {
                 }
             } catch (SQLException e) {
                 if (attempt == CREATION_ATTEMPTS || !CREATION_RACE_ERROR_CODES.contains(e.getErrorCode())) {
-                    throw connections.toJournalException("opening it", e);
+                    throw engines.usesNdb()
+                            ? connections.toJournalException("opening its NDB tables", e, NDB_REMEDY)
+                            : connections.toJournalException("opening it", e);
                 }
             }
         }
@@ -90,6 +101,13 @@ public final class SharedStore implements JournalStore {
     private void createTables(Session setupSession) throws SQLException {
         configure(setupSession);
         maxPayloadBytes = MysqlServerCheck.check(name(), setupSession, settings);
+        if (engines.usesNdb()) {
+            setupSession.execute("SET SESSION default_storage_engine = " + BackendEngines.NDB);
+            LOG.warn(
+                    "NDB acknowledges a commit before it is on disk, so a failure of the whole NDB cluster can lose"
+                            + " Quorate's latest changes [{}]",
+                    name());
+        }
         MysqlTables.ensureCreated(name(), setupSession, settings);
         if (!MysqlTables.exists(setupSession, "journal_lease")
                 || setupSession.queryText("SELECT COUNT(*) FROM journal_lease").equals("0")) {
@@ -112,6 +130,14 @@ public final class SharedStore implements JournalStore {
         serverIdentity = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
         usesStatementBasedBinlog =
                 "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
+        engines = BackendEngines.read(newSession);
+        Optional<String> mixture = engines.mixture();
+        if (mixture.isPresent()) {
+            throw new JournalException("The journal in " + name() + " cannot be used: " + mixture.get() + ".");
+        }
+        if (settings.readCommitted()) {
+            newSession.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        }
         // On Galera and Group Replication, make reads include the transactions that were committed on other members.
         if ("ON".equals(variables.get("wsrep_on"))) {
             newSession.execute("SET SESSION wsrep_sync_wait = 7");
@@ -141,6 +167,9 @@ public final class SharedStore implements JournalStore {
         } catch (SQLException e) {
             close();
             throw connections.toJournalException("connecting", e);
+        } catch (JournalException e) {
+            close();
+            throw e;
         }
     }
 
@@ -152,6 +181,24 @@ public final class SharedStore implements JournalStore {
     /** Whether replicas execute this connection's statements again, instead of copying its rows. */
     public boolean usesStatementBasedBinlog() {
         return usesStatementBasedBinlog;
+    }
+
+    /** Why nodes that reach another server of the backend do not see this node's tables. Any thread may call this. */
+    public Optional<String> sharingProblem() {
+        return engines.sharingProblem();
+    }
+
+    /**
+     * Whether a transaction sees one state of the backend. NDB returns each row as it was last committed, so even one
+     * statement can see only a part of another transaction's changes.
+     */
+    boolean hasConsistentReads() {
+        return !engines.isSqlNode() && !settings.readCommitted();
+    }
+
+    /** The clause with which a query sees all of a commit or none of it, by waiting for the commit's row locks. */
+    String consistentReadClause() {
+        return hasConsistentReads() ? "" : " LOCK IN SHARE MODE";
     }
 
     /** Runs statements in autocommit mode. */
@@ -202,8 +249,15 @@ public final class SharedStore implements JournalStore {
         return mayHaveCommitted;
     }
 
+    /**
+     * Without {@linkplain #hasConsistentReads consistent reads}, the statements may see different states. They then run in
+     * autocommit mode, so that a paused reader holds no lock.
+     */
     @Override
     public <T> T read(Work<T> work) {
+        if (!hasConsistentReads()) {
+            return run(work);
+        }
         return run(activeSession -> {
             activeSession.execute("START TRANSACTION");
             T result = work.run(activeSession);

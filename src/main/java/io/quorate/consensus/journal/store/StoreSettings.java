@@ -68,6 +68,7 @@ public record StoreSettings(
             boolean createSchema,
             boolean checkElectionRow,
             boolean rejectReadOnly,
+            boolean readCommitted,
             int maxPacketBytes,
             Tls tls) {
         public Mysql {
@@ -115,6 +116,7 @@ public record StoreSettings(
                         mysql.getBoolean("create-schema"),
                         mysql.getBoolean("check-election-row"),
                         mysql.getBoolean("reject-read-only"),
+                        mysql.getBoolean("read-committed"),
                         mysql.getInt("max-packet-bytes"),
                         new Tls(
                                 mysql.getBoolean("tls.required"),

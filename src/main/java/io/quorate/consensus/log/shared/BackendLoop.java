@@ -166,7 +166,8 @@ final class BackendLoop implements Runnable {
             sendHeartbeat();
         }
         Optional<byte[]> reply = forwarder.poll(election.lease().epoch());
-        Lease lease = store.run(LeaseTable::read);
+        // On NDB, a reply can become visible before the lease of the same commit.
+        Lease lease = reply.isPresent() ? LeaseTable.read(store) : LeaseTable.poll(store, election.lease());
         if (lease.epoch() != election.lease().epoch()) {
             nodes.refresh(store);
         }

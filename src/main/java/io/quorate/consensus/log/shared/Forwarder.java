@@ -71,8 +71,8 @@ final class Forwarder {
         if (!isAwaitingReply) {
             return Optional.empty();
         }
-        Optional<RequestTable.Reply> reply = store.run(session -> RequestTable.readReply(session, processToken))
-                .filter(row -> row.number() == requestNumber);
+        Optional<RequestTable.Reply> reply =
+                RequestTable.readReply(store, processToken).filter(row -> row.number() == requestNumber);
         if (reply.isEmpty()) {
             abandon(new IllegalStateException("the request is no longer in journal_request"));
         } else if (reply.get().result().isEmpty() && knownEpoch != requestEpoch) {

@@ -99,6 +99,11 @@ public final class SharedLog implements ReplicatedLog {
         return loop.problem();
     }
 
+    /** Why nodes that reach another server of the backend would not share this log; empty if they would. */
+    public Optional<String> sharingProblem() {
+        return store.sharingProblem();
+    }
+
     /** Tells the other nodes the codes of the health checks that this node fails. */
     public void setHealthProblems(List<String> problems) {
         loop.nodes.setHealthProblems(problems);

@@ -40,7 +40,11 @@ import org.junit.jupiter.api.Test;
 class SharedLogIT {
 
     private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
-    private final SharedLogs logs = new SharedLogs(server::execute);
+    private final SharedLogs logs = new SharedLogs(server::execute, backendSettings());
+
+    Map<String, ?> backendSettings() {
+        return Map.of();
+    }
 
     @AfterEach
     void stop() {
@@ -58,7 +62,7 @@ class SharedLogIT {
             Lease staleLease = hungStore.run(session -> {
                 session.execute("START TRANSACTION");
                 session.queryText("SELECT epoch FROM journal_lease FOR UPDATE");
-                return LeaseTable.read(session);
+                return LeaseTable.read(hungStore);
             });
             link.stall();
             CompletionStage<Outcome> lateProposal = oldLeader.propose(put("late", "1"));

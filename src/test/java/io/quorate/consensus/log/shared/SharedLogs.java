@@ -24,6 +24,7 @@ public final class SharedLogs implements AutoCloseable {
 
     public static final String USER = "quorate_backend";
     public static final String PASSWORD = "s3cret";
+    static final Map<String, ?> READ_COMMITTED = Map.of("read-committed", true);
 
     private static final AtomicInteger SCHEMA_COUNTER = new AtomicInteger();
 
@@ -32,7 +33,15 @@ public final class SharedLogs implements AutoCloseable {
     /** One entry for each time that a node reloaded its state because the backend had lost committed entries. */
     final List<SharedLog.Rewind> reloadsAfterDataLoss = new CopyOnWriteArrayList<>();
 
+    private final Map<String, ?> commonSettings;
+
     SharedLogs(Consumer<String> executeAsRoot) {
+        this(executeAsRoot, Map.of());
+    }
+
+    /** Applies the given keys of the section {@code store.mysql} to every log. */
+    SharedLogs(Consumer<String> executeAsRoot, Map<String, ?> commonSettings) {
+        this.commonSettings = commonSettings;
         createUserWithGrant(executeAsRoot, schema);
     }
 
@@ -48,6 +57,7 @@ public final class SharedLogs implements AutoCloseable {
     /** @param overrides keys of the section {@code store.mysql} */
     StoreSettings settings(int port, Map<String, ?> overrides) {
         return StoreSettings.from(ConfigFactory.parseMap(overrides)
+                .withFallback(ConfigFactory.parseMap(commonSettings))
                 .withFallback(ConfigFactory.parseMap(Map.of(
                         "url",
                         "jdbc:mysql://127.0.0.1:" + port + "/" + schema,

@@ -1,0 +1,12 @@
+package io.quorate.consensus.log.shared;
+
+import java.util.Map;
+
+/** Repeats the tests at NDB's isolation level. */
+class ReadCommittedLogContractIT extends SharedLogContractIT {
+
+    @Override
+    Map<String, ?> backendSettings() {
+        return SharedLogs.READ_COMMITTED;
+    }
+}
