@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Relocate;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -230,7 +231,11 @@ final class SiblingMoves {
                 && SemiSyncVerdict.of(primarySemiSync).protection() != SemiSyncVerdict.Protection.LOSSLESS;
         boolean isSemiSyncReplica =
                 sibling.instance().map(i -> i.semiSync().replicaEnabled()).orElse(false);
-        return primarySemiSync.sourceEnabled() && !isTargetAckSufficient && isSemiSyncReplica;
+        // The record may still list a replica that does not acknowledge, and a failover relies on the record.
+        boolean isRecorded = Acknowledgers.of(pair.primary())
+                .filter(record -> record.isGuaranteed() && record.servers().contains(sibling.key()))
+                .isPresent();
+        return primarySemiSync.sourceEnabled() && !isTargetAckSufficient && (isSemiSyncReplica || isRecorded);
     }
 
     private void leaveBehind(Member sibling, Refusal refusal) {
