@@ -2,14 +2,19 @@
 -- See haproxy-managed.cfg and docs/reference/recovery/proxies.md.
 --
 -- Quorate changes servers with ordinary runtime commands, and holds connections by setting a process variable to the
--- time at which the hold expires. "save quorate" then copies both to the state file. Every HAProxy process follows that
--- file: the one that a reload starts, and the one that it replaces, which Quorate can no longer reach.
+-- time at which the hold expires. Another variable holds the addresses that Quorate has given to a backend's servers.
+-- "save quorate" then copies all of that to the state file. Every HAProxy process follows that file: the one that a
+-- reload starts, and the one that it replaces, which Quorate can no longer reach.
 
 local STATE_FILE = os.getenv("QUORATE_STATE_FILE")
 local FILTER_POLL_MILLISECONDS = 5
 -- Longer, because HAProxy before 2.8 drops an action's wake-up if the process is descheduled for the whole sleep.
 local ACTION_POLL_MILLISECONDS = 50
 local OLD_PROCESS_POLL_MILLISECONDS = 50
+
+-- As in haproxy-managed.cfg.
+local SPARE_PATTERN = "^quorate_spare%d+$"
+local NO_ADDRESS = "192.0.2.0"
 
 -- A stopped HAProxy may have missed a failover, so after a start, writes wait a moment for Quorate to confirm the route.
 local IS_RELOAD = os.getenv("HAPROXY_MWORKER_REEXEC") ~= nil
@@ -19,15 +24,15 @@ local CONFIRMATION_DEADLINE = IS_RELOAD and 0 or os.time() + 3
 local APPLIED_SERIAL = "proc.quorate_serial"
 local SAVE_FAILED = "proc.quorate_save_failed"
 
--- Hexadecimal, because a variable's name allows fewer characters than a frontend's.
-local function variable(purpose, frontend)
-  return "proc.quorate_" .. purpose .. "_" .. frontend:gsub(".", function(character)
+-- Hexadecimal, because a variable's name allows fewer characters than a section's.
+local function variable(purpose, section)
+  return "proc.quorate_" .. purpose .. "_" .. section:gsub(".", function(character)
     return string.format("%02x", character:byte())
   end)
 end
 
--- The state file. Its lines are "serial - NUMBER", "hold FRONTEND EXPIRY", and "writers" or "readers", each with a
--- backend and its enabled servers.
+-- The state file. Its lines are "serial - NUMBER", "hold FRONTEND EXPIRY", "writers" or "readers" with a backend and
+-- its enabled servers, and "addresses" with a backend and entries "+SERVER/HOST/PORT/IP".
 
 local cached_text, cached_state
 
@@ -38,7 +43,7 @@ local function read_state()
     file:close()
   end
   if text ~= cached_text then
-    local state = { serial = {}, hold = {}, writers = {}, readers = {} }
+    local state = { serial = {}, hold = {}, writers = {}, readers = {}, addresses = {} }
     for kind, name, value in text:gmatch("(%S+) (%S+) ([^\n]*)\n") do
       if state[kind] then
         state[kind][name] = value
@@ -97,8 +102,23 @@ local function for_servers(backend, names, is_listed, action)
   end
 end
 
+local function set_addresses(backend, entries)
+  for name, server in pairs(servers_of(backend)) do
+    local port, address = entries:match("%+" .. name:gsub("%p", "%%%0") .. "/[^/]+/(%d+)/([^+]+)")
+    if address then
+      server:set_addr(address, port)
+    elseif name:match(SPARE_PATTERN) then
+      server:set_maint()
+      server:set_addr(NO_ADDRESS)
+    end
+  end
+end
+
 -- There are never two writers in between, and the readers are never all disabled.
 local function apply(state)
+  for backend, entries in pairs(state.addresses) do
+    set_addresses(backend, entries)
+  end
   for backend, names in pairs(state.writers) do
     for_servers(backend, names, false, function(server)
       server:set_maint()
@@ -117,6 +137,9 @@ local function follow(context)
   local state = read_state()
   if serial_of(state) > (context:get_var(APPLIED_SERIAL) or 0) then
     apply(state)
+    for backend, entries in pairs(state.addresses) do
+      context:set_var(variable("addresses", backend), entries)
+    end
     context:set_var(APPLIED_SERIAL, serial_of(state))
   end
   return state
@@ -204,12 +227,18 @@ local function saved_status(applet, frontend, writer_backend, reader_backend)
 end
 
 core.register_cli({ "show", "quorate" }, "show quorate <frontend> : report whether new connections are held",
-  function(applet, _, _, frontend, writer_backend, reader_backend)
+  function(applet, _, _, frontend, writer_backend, reader_backend, topic)
     frontend = frontend or ""
+    reader_backend = reader_backend ~= "-" and reader_backend or nil
     local reply = string.format("held=%s used=%s",
       is_held(applet, frontend), applet:get_var(variable("used", frontend)) ~= nil)
     if is_given(writer_backend) then
       reply = reply .. " saved=" .. saved_status(applet, frontend, writer_backend, reader_backend)
+    end
+    if topic == "addresses" then
+      for _, backend in ipairs({ writer_backend, reader_backend }) do
+        reply = reply .. "\n" .. backend .. " " .. (applet:get_var(variable("addresses", backend)) or "+")
+      end
     end
     applet:send(reply .. "\n")
   end)
@@ -226,6 +255,13 @@ core.register_cli({ "save", "quorate" }, "save quorate <frontend> <writer backen
     local serial = math.max(serial_of(state) + 1, os.time() * 1000)
     state.serial["-"] = serial
     state.hold[frontend] = applet:get_var(variable("hold", frontend)) or state.hold[frontend] or 0
+    for _, backend in ipairs({ writer_backend, is_given(reader_backend) and reader_backend or nil }) do
+      local entries = applet:get_var(variable("addresses", backend))
+      if entries and entries ~= state.addresses[backend] then
+        set_addresses(backend, entries)
+        state.addresses[backend] = entries
+      end
+    end
     state.writers[writer_backend] = enabled_servers(writer_backend)
     if is_given(reader_backend) then
       state.readers[reader_backend] = enabled_servers(reader_backend)

@@ -22,6 +22,9 @@ public final class ReservedTags {
     /** Marks a replica whose I/O thread Quorate stops and starts. */
     public static final String FORCED_RECONNECT = "forced-reconnect";
 
+    /** Marks a server to which a proxy could not send connections. The value lists those proxies. */
+    public static final String UNREACHED_BY_PROXY_TAG = "unreached-by-proxy";
+
     /** Marks the target of a takeover that may still replicate from the old primary, which the value names. */
     public static final String REPLACED_SOURCE_TAG = "replaced-source";
 
@@ -70,6 +73,7 @@ public final class ReservedTags {
             new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(FORCED_RECONNECT, OnRestore.DROP, OnRequest.NOTHING),
+            new Row(UNREACHED_BY_PROXY_TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(ISOLATION_FENCE, OnRestore.DROP, OnRequest.NOTHING),
             new Row("gtid-kept", OnRestore.DROP, OnRequest.NOTHING));
 

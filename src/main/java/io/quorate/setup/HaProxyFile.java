@@ -1,16 +1,23 @@
 package io.quorate.setup;
 
+import io.quorate.control.route.proxy.haproxy.HaProxyKind;
 import io.quorate.model.InstanceKey;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * HAProxy's complete configuration for one cluster. {@code conf/haproxy-managed.cfg} is generated from this class.
+ * The complete configuration of one HAProxy. {@code conf/haproxy-managed.cfg} is generated from this class.
  *
- * @param writerPort reads use the next port
- * @param nodeAddresses the IP addresses or networks that may use the runtime API
  */
-public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPort, List<String> nodeAddresses) {
+public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
+
+    /**
+     * @param addresses the IP addresses or networks that may use the runtime API
+     * @param isChosen whether an operator has chosen them, so that later files keep them
+     */
+    public record Access(List<String> addresses, boolean isChosen) {}
+
+    static final String CHOSEN_MARK = " # from --allow";
 
     public static final int RUNTIME_API_PORT = 9999;
 
@@ -24,49 +31,83 @@ public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPor
               timeout server 8h
             """;
 
+    private static final int CONNECTIONS_PER_CLUSTER = 8000;
+    private static final int CONNECTIONS_FOR_QUORATE = 200;
+
+    /** Each connection needs two file descriptors, and HAProxy does not start if systemd's default limit is too low. */
+    private static final int MAX_CONNECTIONS = 200_000;
+
+    private static final int SPARE_SERVERS = 16;
+
     public String text() {
         return """
-                # Routes application traffic for the cluster "%1$s": writes on port %2$d, reads on port %3$d.
-                # Quorate enables and disables the servers. Needs HAProxy 2.6 or newer with Lua.
+                %1$s
+                # Quorate adds, enables and disables the servers. Needs HAProxy 2.6 or newer with Lua.
 
                 global
                   user haproxy
                   group haproxy
+                  log /dev/log local0
                   stats socket /run/haproxy/admin.sock user haproxy group haproxy mode 660 level admin
                   # Keeps the route across reloads and restarts. HAProxy's user must be able to write to the folder. With "chroot", give
                   # the path inside it. The file is read for each connection, so use a folder in memory.
                   setenv QUORATE_STATE_FILE /run/haproxy/quorate.state
+                .if version_atleast(3.1.1)
+                  tune.lua.bool-sample-conversion normal
+                .endif
                   # Not "lua-load", with which the filter is not thread-safe before HAProxy 2.6.17.
                   lua-load-per-thread /etc/haproxy/haproxy-hold.lua
                   # More than the sum of the sections' limits, so that Quorate can always connect.
-                  maxconn 8200
+                  maxconn %2$d
 
-                %7$s
+                %3$s\
+                  log global
+                  option tcplog
+                  option dontlog-normal
+
                 # The runtime API has no password, so only the Quorate nodes may connect.
                 listen quorate_runtime_api
                   bind 0.0.0.0:%4$d
-                  tcp-request connection reject unless { src %5$s }
+                  tcp-request connection reject unless %5$s
                   maxconn 100
                   timeout client 1m
                   server runtime /run/haproxy/admin.sock
 
-                %6$s\
+                # Each MySQL server is named as Quorate names it. Keep "disabled": without it, an HAProxy that has no saved route
+                # sends writes to every server until Quorate's next check. Quorate points the spare servers to servers that join
+                # the cluster. The address %6$s leads nowhere, and lets HAProxy start if a name does not resolve.
+                %7$s\
                 """.formatted(
-                        alias,
-                        writerPort,
-                        writerPort + 1,
-                        RUNTIME_API_PORT,
-                        String.join(" ", nodeAddresses),
-                        routes(alias, servers, "0.0.0.0", writerPort, writerPort + 1),
-                        DEFAULTS);
+                clusters.stream()
+                        .map(cluster ->
+                                "# Routes application traffic for the cluster \"%s\": writes on port %d, reads on port %d."
+                                        .formatted(cluster.alias(), cluster.number(), cluster.number() + 1))
+                        .collect(Collectors.joining("\n")),
+                Math.min(MAX_CONNECTIONS, CONNECTIONS_PER_CLUSTER * clusters.size()) + CONNECTIONS_FOR_QUORATE,
+                DEFAULTS,
+                RUNTIME_API_PORT,
+                "{ src " + String.join(" ", access.addresses()) + " }" + (access.isChosen() ? CHOSEN_MARK : ""),
+                HaProxyKind.NO_ADDRESS,
+                clusters.stream()
+                        .map(cluster -> routes(
+                                cluster.alias(), cluster.servers(), "0.0.0.0", cluster.number(), cluster.number() + 1))
+                        .collect(Collectors.joining("\n")));
     }
 
     /** The two sections that Quorate controls: one for writes and one for reads. */
     public static String routes(
             String alias, List<InstanceKey> servers, String bindHost, int writerPort, int readerPort) {
+        String serverLines = servers.stream()
+                        .map(server -> "  server %1$s %1$s disabled init-addr libc,%2$s\n"
+                                .formatted(server, HaProxyKind.NO_ADDRESS))
+                        .collect(Collectors.joining())
+                + "  server-template %s %d %s:%d disabled"
+                        .formatted(
+                                HaProxyKind.SPARE_PREFIX,
+                                SPARE_SERVERS,
+                                HaProxyKind.NO_ADDRESS,
+                                InstanceKey.DEFAULT_PORT);
         return """
-                # Each MySQL server is named as Quorate names it. Keep "disabled": without it, an HAProxy that has no saved route
-                # sends writes to every server until Quorate's next check.
                 listen %1$s_primary
                   bind %2$s
                   # New connections wait here during a takeover.
@@ -79,12 +120,6 @@ public record HaProxyFile(String alias, List<InstanceKey> servers, int writerPor
                   option redispatch 1
                   filter lua.quorate_hold
                 %4$s
-                """.formatted(
-                        alias,
-                        bindHost + ":" + writerPort,
-                        bindHost + ":" + readerPort,
-                        servers.stream()
-                                .map(server -> "  server " + server + " " + server + " disabled")
-                                .collect(Collectors.joining("\n")));
+                """.formatted(alias, bindHost + ":" + writerPort, bindHost + ":" + readerPort, serverLines);
     }
 }

@@ -39,6 +39,7 @@ public final class SampleProxies {
                 Optional.empty(),
                 condition,
                 state,
+                List.of(),
                 problem,
                 TestNode.NOW,
                 TestNode.NOW);

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -295,13 +296,91 @@ class SetupCommandsTest {
     }
 
     @Test
+    void aProxyGetsOneFileWithAllItsClusters() throws IOException {
+        succeed("init " + NODES);
+        succeed("proxy-config shop db1 db2 --haproxy lb1,lb2 --port 4000 --allow 10.1.0.0/16 --save");
+
+        succeed("proxy-config billing db4 --haproxy lb1 --save");
+        succeed("proxy-config shop db1 db3 --haproxy lb1,lb2 --save");
+
+        Path both = folder.proxyFiles("lb1").resolve("haproxy.cfg");
+        assertThat(routesIn(both))
+                .containsExactly("3306 db4:3306", "3307 db4:3306", "4000 db1:3306 db3:3306", "4001 db1:3306 db3:3306");
+        assertThat(both).content().contains("maxconn 16200", "{ src 10.1.0.0/16 }");
+        assertThat(routesIn(folder.proxyFiles("lb2").resolve("haproxy.cfg")))
+                .containsExactly("4000 db1:3306 db3:3306", "4001 db1:3306 db3:3306");
+        assertThat(folder.proxyFiles("shop").resolve("haproxy.cfg")).hasSameTextualContentAs(both);
+        assertThat(folder.proxyFiles("billing").resolve("haproxy.cfg")).hasSameTextualContentAs(both);
+    }
+
+    @Test
+    void aSecondClusterKeepsTheServersOfAReleasedFile() throws IOException {
+        succeed("init " + NODES);
+        succeed("proxy-config shop db1 db2 --haproxy lb1 --save");
+        Files.delete(folder.proxyFiles("lb1").resolve("haproxy.cfg"));
+        Files.writeString(
+                folder.proxyFiles("shop").resolve("haproxy.cfg"),
+                "listen shop_primary\r\n  bind 0.0.0.0:3306\r\n  server db7:3306 db7:3306 disabled\r\n");
+
+        succeed("proxy-config billing db4 --haproxy lb1 --port 3308 --save");
+
+        assertThat(routesIn(folder.proxyFiles("lb1").resolve("haproxy.cfg")))
+                .containsExactly("3306 db7:3306", "3307 db7:3306", "3308 db4:3306", "3309 db4:3306");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--haproxy lb1",
+                "--haproxy lb2,lb1 --port 3307",
+                "--haproxy lb1 --port 3305",
+                "--proxysql p",
+                "--proxysql p --hostgroup 11"
+            })
+    void aClashWithAnotherClusterIsRefused(String options) throws IOException {
+        succeed("init " + NODES);
+        succeed("proxy-config shop db1 --haproxy lb1 --save");
+        ProxySetup.proxySql(
+                        new ProxyCluster("shop", List.of(new InstanceKey("db1", 3306)), 10),
+                        List.of(new InstanceKey("p", 6032)),
+                        "u",
+                        6033,
+                        KnownProxies.in(folder))
+                .save(folder, Secret.of("s3cret"));
+        Map<Path, String> before = contents();
+
+        assertThat(run("proxy-config billing db4 " + options)).isNotZero();
+        assertThat(run("proxy-config billing db4 --save " + options)).isNotZero();
+
+        assertThat(contents()).isEqualTo(before);
+        succeed("proxy-config billing db4 --proxysql p --hostgroup 12");
+        assertThat(out.toString()).contains("(10, 'db1'", "(12, 'db4'");
+    }
+
+    /** For each section of a cluster, its port and its named servers. */
+    private static List<String> routesIn(Path haProxyFile) throws IOException {
+        return Stream.of(Files.readString(haProxyFile).split("\nlisten ", -1))
+                .skip(2)
+                .map(section -> Pattern.compile("(?:bind 0\\.0\\.0\\.0:|  server )(\\S+)")
+                        .matcher(section)
+                        .results()
+                        .map(match -> match.group(1))
+                        .collect(Collectors.joining(" ")))
+                .toList();
+    }
+
+    @Test
     void savingAddsTheProxiesToEveryNodeAndCanBeRepeated() throws IOException {
         succeed("init " + NODES);
 
         succeed("proxy-config " + SERVERS + " --haproxy lb1,lb2 --save");
         succeed("proxy-config " + SERVERS + " --haproxy lb1,lb2 --save --port 4000");
         ProxySetup.proxySql(
-                        "billing", List.of(new InstanceKey("db4", 3306)), List.of(new InstanceKey("p", 6032)), "u", 7)
+                        new ProxyCluster("billing", List.of(new InstanceKey("db4", 3306)), 7),
+                        List.of(new InstanceKey("p", 6032)),
+                        "u",
+                        6033,
+                        KnownProxies.in(folder))
                 .save(folder, Secret.of("s3cret"));
         Map<Path, String> before = contents();
         succeed("proxy-config " + SERVERS + " --haproxy lb1,lb2 --save --port 4000");

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.control.route.proxy.ClusterProxies.DrainResult;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.StatementOutcome;
@@ -92,6 +97,76 @@ class ProxyControlTest {
 
             proxy.setListsServers(true);
             awaitState(sim, proxy, state(sim, "db1", "db2", "db3"));
+        });
+    }
+
+    @Test
+    void failoversTakeoversAndReadinessAgreeAboutAServerThatAProxyLacks() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            proxy.setUnlisted(keys(sim, "db2", "db3"));
+            sim.sleep(TWO_CHECKS.multipliedBy(2));
+            assertThat(proxyFindings(sim)).containsExactly("proxy_lacks_server", "proxy_lacks_server");
+            assertThat(sim.readiness("db1").state()).isEqualTo(Readiness.State.NOT_READY);
+
+            proxy.setUnlisted(keys(sim, "db2"));
+            sim.commit(new MetadataChange.RegisterCandidate(
+                    sim.key("db2"), PromotionRule.PREFER, sim.clock().instant()));
+            sim.sleep(TWO_CHECKS.multipliedBy(2));
+            assertThat(proxyFindings(sim)).containsExactly("proxy_lacks_server");
+            assertThat(sim.readiness("db1").state()).isEqualTo(Readiness.State.READY);
+            assertThat(ServerVerdict.of(
+                                    sim.cluster("db1").member(sim.key("db2")).orElseThrow(),
+                                    sim.cluster("db1").topology())
+                            .allows(Use.TAKEOVER))
+                    .isFalse();
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+        });
+    }
+
+    @Test
+    void aServerThatAProxyLacksIsStillPromotedAsALastResort() {
+        Simulation.run(sim -> {
+            start(sim).get(0).setUnlisted(keys(sim, "db2", "db3"));
+            sim.sleep(TWO_CHECKS.multipliedBy(2));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).isPresent();
+        });
+    }
+
+    @Test
+    void aProxyThatDoesNotAnswerStillLacksTheServer() {
+        Simulation.run(sim -> {
+            SimProxy proxy = start(sim).get(0);
+            proxy.setUnlisted(keys(sim, "db2"));
+            sim.sleep(TWO_CHECKS.multipliedBy(2));
+
+            proxy.setHealth(SimProxy.Health.UNCONTROLLABLE);
+            sim.faults().crashLeader(Duration.ofSeconds(1));
+            sim.sleep(Duration.ofSeconds(30));
+            assertThat(sim.tags("db2")).containsEntry(ReservedTags.UNREACHED_BY_PROXY_TAG, "lb1");
+
+            proxy.setHealth(SimProxy.Health.UP);
+            proxy.setUnlisted(List.of());
+            sim.await("the tag's removal", () -> !sim.tags("db2").containsKey(ReservedTags.UNREACHED_BY_PROXY_TAG));
+        });
+    }
+
+    @Test
+    void aPortThatTwoClustersShareIsAFinding() {
+        Simulation.run(sim -> {
+            start(sim).get(0).shareWriterAddressWith(sim.server("db3"));
+
+            sim.await("the finding", () -> proxyFindings(sim).contains("proxy_misrouted"));
+            for (int second = 0; second < 30; second++) {
+                sim.sleep(Duration.ofSeconds(1));
+                assertThat(proxyFindings(sim)).contains("proxy_misrouted");
+            }
         });
     }
 

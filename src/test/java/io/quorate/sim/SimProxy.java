@@ -9,9 +9,11 @@ import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A simulated proxy. Each change counts as a step for {@link Faults#atStep}, and is followed by a short delay. */
 public final class SimProxy {
@@ -32,10 +34,13 @@ public final class SimProxy {
     private final List<InstanceKey> writerHistory = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Map<InstanceKey, Integer> readerConnections = new HashMap<>();
+    private final Set<InstanceKey> unlisted = new HashSet<>();
     private List<InstanceKey> writers = List.of();
     private List<InstanceKey> readers = List.of();
     private Health health = Health.UP;
     private Runnable beforeNextRoute = () -> {};
+    private Optional<SimServer> otherListener = Optional.empty();
+    private int loginCount;
     private boolean isHeld;
     private boolean listsServers = true;
     private int writerConnections;
@@ -58,7 +63,10 @@ public final class SimProxy {
 
     /** The server that a new connection to the writer address reaches. */
     Optional<SimServer> reachedServer() {
-        return writer().filter(server -> health == Health.UP || health == Health.UNCONTROLLABLE);
+        return otherListener
+                .filter(server -> loginCount++ % 2 == 0)
+                .or(this::writer)
+                .filter(server -> health == Health.UP || health == Health.UNCONTROLLABLE);
     }
 
     public int readerConnections(InstanceKey server) {
@@ -90,6 +98,17 @@ public final class SimProxy {
     /** Whether the proxy's configuration has the servers under the names that Quorate uses. */
     public void setListsServers(boolean isListed) {
         listsServers = isListed;
+    }
+
+    /** Sends every second connection to that server, as another listener on the same port does. */
+    void shareWriterAddressWith(SimServer server) {
+        otherListener = Optional.of(server);
+    }
+
+    /** Replaces the servers that the proxy's configuration lacks. */
+    public void setUnlisted(List<InstanceKey> servers) {
+        unlisted.clear();
+        unlisted.addAll(servers);
     }
 
     /** Runs the fault once a node has decided on a route, and before that route is sent. */
@@ -152,7 +171,12 @@ public final class SimProxy {
         @Override
         public boolean canWriteTo(InstanceKey server) throws ProxyException {
             request();
-            return listsServers;
+            return listsServers && reaches(server);
+        }
+
+        @Override
+        public boolean reaches(InstanceKey server) {
+            return !unlisted.contains(server);
         }
 
         @Override

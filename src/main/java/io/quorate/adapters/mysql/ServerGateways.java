@@ -45,9 +45,11 @@ public interface ServerGateways {
      * Empty if these gateways cannot log in through a proxy.
      *
      * @param address a server or a proxy
+     * @param comment precedes each statement, so that a proxy can route it
      * @param member the server whose account to use
      */
-    default Optional<IdentityReader> forIdentity(InstanceKey address, InstanceKey member, Duration timeout) {
+    default Optional<IdentityReader> forIdentity(
+            InstanceKey address, String comment, InstanceKey member, Duration timeout) {
         return Optional.empty();
     }
 

@@ -2,12 +2,15 @@ package io.quorate.app.command;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.NodeAddress;
+import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RaftKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.setup.FileChanges;
 import io.quorate.setup.HaProxyFile;
+import io.quorate.setup.KnownProxies;
+import io.quorate.setup.ProxyCluster;
 import io.quorate.setup.ProxySetup;
 import io.quorate.setup.SetupFolder;
 import java.io.IOException;
@@ -16,10 +19,12 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.bouncycastle.util.IPAddress;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,13 +39,14 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Prints a cluster's HAProxy file or ProxySQL statements.",
+            "Prints the HAProxy file or the ProxySQL statements for a cluster and the proxy's other clusters.",
             "The matching Proxies entry goes to standard error."
         })
 public final class ProxyConfigCommand implements Callable<Integer> {
 
     private static final String PASSWORD_VARIABLE = "QUORATE_PROXYSQL_PASSWORD";
-    private static final int PROXYSQL_ADMIN_PORT = 6032;
+    private static final int PROXYSQL_CLIENT_PORT = 6033;
+    private static final int DEFAULT_HOSTGROUP = 10;
     private static final int HIGHEST_PORT = 65_535;
 
     @Spec
@@ -60,14 +66,18 @@ public final class ProxyConfigCommand implements Callable<Integer> {
     @Option(names = "--haproxy", paramLabel = "HOST", split = ",", description = "The HAProxy hosts.")
     private List<String> haProxies = List.of();
 
-    @Option(names = "--port", description = "HAProxy's port for writes; reads use the next. Default: 3306.")
-    private int port = InstanceKey.DEFAULT_PORT;
+    @Option(
+            names = "--port",
+            description = "HAProxy's port for writes; reads use the next. Default: the cluster's current port, or 3306."
+                    + " With ProxySQL, the port for applications. Default: 6033.")
+    private @Nullable Integer port;
 
     @Option(
             names = "--allow",
             paramLabel = "ADDRESS",
             split = ",",
-            description = "The IP addresses or networks that may control HAProxy. Default: the nodes' addresses.")
+            description =
+                    "The IP addresses or networks that may control HAProxy. Default: the earlier choice, or the nodes' addresses.")
     private List<String> allowed = List.of();
 
     @Option(names = "--proxysql", paramLabel = "HOST[:PORT]", split = ",", description = "ProxySQL's admin interfaces.")
@@ -80,8 +90,11 @@ public final class ProxyConfigCommand implements Callable<Integer> {
                     + PASSWORD_VARIABLE + ".")
     private String proxySqlUser = "radmin";
 
-    @Option(names = "--hostgroup", description = "ProxySQL's hostgroup for writes; reads use the next. Default: 10.")
-    private int hostgroup = 10;
+    @Option(
+            names = "--hostgroup",
+            description =
+                    "ProxySQL's hostgroup for writes; reads use the next. Default: the cluster's current one, or 10.")
+    private @Nullable Integer hostgroup;
 
     @Option(
             names = "--save",
@@ -97,7 +110,24 @@ public final class ProxyConfigCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "Give either --haproxy or --proxysql");
         }
         List<InstanceKey> keys = addresses(servers, InstanceKey.DEFAULT_PORT);
-        ProxySetup setup = haProxies.isEmpty() ? proxySql(keys) : haProxy(keys);
+        Optional<SetupFolder> folder = setupOptions.folder();
+        Optional<Configuration> configuration = folder.isPresent()
+                ? Optional.empty()
+                : setupOptions.load(spec.commandLine().getErr());
+        KnownProxies known = folder.map(KnownProxies::in)
+                .orElseGet(() -> new KnownProxies(
+                        configuration
+                                .map(values -> values.get(ProxyKeys.PROXIES).values())
+                                .orElse(List.of()),
+                        folder));
+        ProxySetup setup = haProxies.isEmpty()
+                ? proxySql(keys, known)
+                : haProxy(keys, known, folder.map(SetupFolder::nodes).orElseGet(() -> nodesIn(configuration)));
+        setup.omittedEntries()
+                .forEach(name -> spec.commandLine()
+                        .getErr()
+                        .println("The file has no sections for the entry " + name
+                                + " of Proxies. Copy them from HAProxy's current file."));
         PrintWriter out = spec.commandLine().getOut();
         if (saves) {
             save(setup, out);
@@ -110,38 +140,49 @@ public final class ProxyConfigCommand implements Callable<Integer> {
         return 0;
     }
 
-    private ProxySetup haProxy(List<InstanceKey> keys) throws IOException {
+    private ProxySetup haProxy(List<InstanceKey> keys, KnownProxies known, List<String> nodes) throws IOException {
         requireAbsent("--haproxy", "--hostgroup", "--proxysql-user");
         int reservedPort = HaProxyFile.RUNTIME_API_PORT;
-        require(
-                port > 0 && port < HIGHEST_PORT && port != reservedPort && port + 1 != reservedPort,
-                "--port must be from 1 to 65534, and leave " + reservedPort + " to the runtime API");
-        List<String> hosts = new ArrayList<>();
-        for (InstanceKey proxy : addresses(haProxies, reservedPort)) {
+        List<InstanceKey> proxies = addresses(haProxies, reservedPort);
+        for (InstanceKey proxy : proxies) {
             require(proxy.port() == reservedPort, "--haproxy takes hosts without ports; use --port for the writes");
-            require(
-                    keys.stream()
-                            .noneMatch(key ->
-                                    key.host().equals(proxy.host()) && (key.port() == port || key.port() == port + 1)),
-                    "MySQL already uses HAProxy's port on " + proxy.host() + "; choose another with --port");
             require(!proxy.host().contains(":"), "the file listens on IPv4; give --haproxy a name or an IPv4 address");
-            hosts.add(proxy.host());
         }
+        int writerPort = Optional.ofNullable(port)
+                .or(() -> known.numberOf(alias, proxies))
+                .orElse(InstanceKey.DEFAULT_PORT);
+        require(
+                writerPort > 0
+                        && writerPort < HIGHEST_PORT
+                        && writerPort != reservedPort
+                        && writerPort + 1 != reservedPort,
+                "--port must be from 1 to 65534, and leave " + reservedPort + " to the runtime API");
         for (String address : allowed) {
             require(
                     IPAddress.isValidIPv4(address) || IPAddress.isValidIPv4WithNetmask(address),
                     "--allow " + Printable.escapeLine(address)
                             + " is not an IPv4 address or a network such as 10.0.0.0/24");
         }
+        List<String> chosen = allowed.isEmpty() ? known.chosenAddresses(proxies) : allowed;
         return ProxySetup.haProxy(
-                new HaProxyFile(alias, keys, port, allowed.isEmpty() ? nodeAddresses() : allowed), hosts);
+                new ProxyCluster(alias, keys, writerPort),
+                proxies,
+                new HaProxyFile.Access(chosen.isEmpty() ? nodeAddresses(nodes) : chosen, !chosen.isEmpty()),
+                known);
     }
 
-    private ProxySetup proxySql(List<InstanceKey> keys) {
-        requireAbsent("--proxysql", "--port", "--allow");
-        require(hostgroup >= 0 && hostgroup < 999_999_999, "--hostgroup must be from 0 to 999999998");
+    private ProxySetup proxySql(List<InstanceKey> keys, KnownProxies known) throws IOException {
+        requireAbsent("--proxysql", "--allow");
+        List<InstanceKey> proxies = addresses(proxySqls, ProxySetup.PROXYSQL_ADMIN_PORT);
+        int writerHostgroup = Optional.ofNullable(hostgroup)
+                .or(() -> known.numberOf(alias, proxies))
+                .orElse(DEFAULT_HOSTGROUP);
+        int clientPort = Objects.requireNonNullElse(port, PROXYSQL_CLIENT_PORT);
+        require(writerHostgroup >= 0 && writerHostgroup < 999_999_999, "--hostgroup must be from 0 to 999999998");
+        require(clientPort > 0 && clientPort <= HIGHEST_PORT, "--port must be from 1 to 65535");
         require(proxySqlUser.matches("[\\w.@-]+"), "--proxysql-user may have letters, digits, '.', '_', '@' and '-'");
-        return ProxySetup.proxySql(alias, keys, addresses(proxySqls, PROXYSQL_ADMIN_PORT), proxySqlUser, hostgroup);
+        return ProxySetup.proxySql(
+                new ProxyCluster(alias, keys, writerHostgroup), proxies, proxySqlUser, clientPort, known);
     }
 
     private void save(ProxySetup setup, PrintWriter out) throws IOException {
@@ -163,9 +204,9 @@ public final class ProxyConfigCommand implements Callable<Integer> {
     }
 
     /** Resolved now, because HAProxy would refuse to start whenever a node's name does not resolve. */
-    private List<String> nodeAddresses() {
+    private static List<String> nodeAddresses(List<String> nodes) {
         List<String> addresses = new ArrayList<>();
-        for (String node : setupOptions.folder().map(SetupFolder::nodes).orElseGet(this::configuredNodes)) {
+        for (String node : nodes) {
             List<String> found;
             try {
                 found = Stream.of(InetAddress.getAllByName(node))
@@ -186,9 +227,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
         return addresses.stream().distinct().sorted().toList();
     }
 
-    private List<String> configuredNodes() {
-        Optional<Configuration> configuration =
-                setupOptions.load(spec.commandLine().getErr());
+    private static List<String> nodesIn(Optional<Configuration> configuration) {
         return configuration.stream()
                 .flatMap(values -> values.get(RaftKeys.RAFT_NODES).stream())
                 .flatMap(entry -> NodeAddress.parseWithOptionalNodeId(entry, 0).stream())

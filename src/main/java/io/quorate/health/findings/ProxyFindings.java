@@ -1,8 +1,14 @@
 package io.quorate.health.findings;
 
+import static io.quorate.model.health.Condition.UNREACHED_BY_PROXY;
+
+import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyState;
 import io.quorate.model.proxies.ProxyStatus;
@@ -24,7 +30,7 @@ final class ProxyFindings {
     private ProxyFindings() {}
 
     static List<DraftFinding> evaluate(List<ProxyStatus> proxies, ClusterFacts facts) {
-        List<DraftFinding> findings = new ArrayList<>();
+        List<DraftFinding> findings = new ArrayList<>(unreachedReplicas(facts));
         for (ProxyStatus proxy : proxies) {
             Duration age = Duration.between(proxy.since(), facts.now());
             if (proxy.condition() == Condition.MISROUTED
@@ -68,6 +74,27 @@ final class ProxyFindings {
                                 "has no writerAddress, so Quorate cannot check that applications reach the primary",
                                 "Add writerAddress to the proxy's entry in Proxies.")
                         .withSeverity(FindingSeverity.INFO));
+            }
+        }
+        return findings;
+    }
+
+    /** A replica that is never promoted need not be in the proxy. A primary that a proxy lacks is misrouted. */
+    private static List<DraftFinding> unreachedReplicas(ClusterFacts facts) {
+        List<DraftFinding> findings = new ArrayList<>();
+        for (Member member : facts.topology().members()) {
+            if (member.depth() > 0 && member.annotations().tags().containsKey(ReservedTags.UNREACHED_BY_PROXY_TAG)) {
+                ServerVerdict verdict = ServerVerdict.of(member, facts.topology(), facts.now());
+                verdict.reasons(Use.FAILOVER).stream()
+                        .filter(reason -> reason.condition() == UNREACHED_BY_PROXY && verdict.allows(Use.FAILOVER))
+                        .forEach(reason -> findings.add(DraftFinding.of(
+                                FindingCode.PROXY_LACKS_SERVER,
+                                member,
+                                facts.now(),
+                                member.key() + " would get no writes as the primary, because " + reason.text(),
+                                Actions.instruction(
+                                        FindingAction.Kind.NONE,
+                                        Sentences.capitalized(UNREACHED_BY_PROXY.remedy()) + "."))));
             }
         }
         return findings;

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
  * be missing. It stays after the filter is removed or the replica is moved, until an operator removes it.
  * {@link GapTags} tags replicas that have skipped transactions, and {@link DataErrorTags} those that fail to apply one.
+ * The same check runs {@link ReusedGtidTags} and {@link ProxyTags}.
  */
 public final class IncompleteDataTags {
 
@@ -30,6 +31,7 @@ public final class IncompleteDataTags {
      */
     public static void start(Scheduler scheduler, ReadModel readModel, ReplicatedLog log) {
         GapTags gapTags = new GapTags();
+        ProxyTags proxyTags = new ProxyTags();
         NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
             if (readModel.leadership().isLeader()) {
@@ -43,6 +45,9 @@ public final class IncompleteDataTags {
                         .forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
+                proxyTags
+                        .changes(readModel.view().clusters(), readModel.proxies())
+                        .forEach(log::propose);
             }
         });
     }

@@ -43,6 +43,7 @@ public enum Condition {
     SKIPS_ERRORS("its applier can skip changes"),
     DATA_ERROR("replication to it has failed with a data error", DataErrors.TAG),
     OFFLINE_MODE("it refuses clients (offline_mode is ON)"),
+    UNREACHED_BY_PROXY("a proxy cannot reach it", ReservedTags.UNREACHED_BY_PROXY_TAG),
     REPLICATION_FILTER("it has replication filters"),
     OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.TAG),
     MARKED_INCOMPLETE("an operator has marked its data as incomplete", IncompleteData.TAG),
@@ -99,6 +100,7 @@ public enum Condition {
             SKIPS_ERRORS         last     last     -        -      no    last        -     -       -
             DATA_ERROR           last     last     last     -      no    last        -     -       -
             OFFLINE_MODE         last     last     -        no     -     -           no    -       -
+            UNREACHED_BY_PROXY   last     no       -        -      -     -           -     -       -
             REPLICATION_FILTER   no       no       no       no     no    no          -     -       -
             OTHER_FILTER         no       no       no       no     no    last        -     -       -
             MARKED_INCOMPLETE    no       no       no       no     no    last        no    -       -
@@ -173,6 +175,8 @@ public enum Condition {
             case NEVER_PROBED, UNREACHABLE -> "start the server, or forget it";
             case COPY_PENDING -> "wait for the copy, or rebuild the server";
             case DATA_ERROR -> "rebuild it, or repair its data and remove its tag " + DataErrors.TAG;
+            case UNREACHED_BY_PROXY ->
+                "run quorate proxy-config with all servers and install its files, or list the server in the proxy";
             case NOT_REPLICATING -> "run start-replica on it";
             case DELAYED -> "set the delay to 0 with delay-replication first";
             case LAGGING -> "wait until it has caught up";

@@ -13,6 +13,7 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
@@ -201,6 +202,9 @@ public final class ServerVerdict {
         return switch (condition) {
             case FENCED, COPY_PENDING, RESTART_PENDING, RECORD_ONLY -> when(isStored(condition), condition);
             case DATA_ERROR -> DataErrors.describe(server, "it");
+            case UNREACHED_BY_PROXY ->
+                Optional.ofNullable(server.annotations().tags().get(ReservedTags.UNREACHED_BY_PROXY_TAG))
+                        .map(proxies -> condition.meaning() + " (" + proxies + ")");
             case NEVER_PROBED -> when(server.instance().isEmpty(), condition);
             case MUST_NOT -> when(server.promotionRule() == PromotionRule.MUST_NOT, condition);
             case IGNORED_HOST -> when(isIgnoredHost.test(server.key()), condition);

@@ -1,6 +1,8 @@
 package io.quorate.model.proxies;
 
+import io.quorate.model.InstanceKey;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,6 +11,7 @@ import java.util.Optional;
  * @param cluster the cluster's alias
  * @param address the proxy's administrative interface
  * @param state empty if the proxy could not be read
+ * @param unreachedServers the cluster's servers to which the proxy could not send connections when it was last read
  * @param problem a sentence that says what is wrong; empty if the condition is {@code OK}
  * @param since when the proxy entered this condition
  */
@@ -20,6 +23,7 @@ public record ProxyStatus(
         Optional<String> writerAddress,
         Condition condition,
         Optional<ProxyState> state,
+        List<InstanceKey> unreachedServers,
         Optional<String> problem,
         Instant since,
         Instant checkedAt) {

@@ -73,6 +73,7 @@ class ProxyFindingsTest {
                         condition,
                         Optional.of(new ProxyState(List.of(key("db1")), List.of(), false))
                                 .filter(state -> condition != Condition.FAILING),
+                        List.of(),
                         Optional.of("a problem"),
                         now.minusSeconds(seconds),
                         now));

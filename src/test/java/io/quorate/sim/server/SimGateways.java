@@ -91,7 +91,8 @@ public final class SimGateways implements ServerGateways {
     }
 
     @Override
-    public Optional<IdentityReader> forIdentity(InstanceKey address, InstanceKey member, Duration timeout) {
+    public Optional<IdentityReader> forIdentity(
+            InstanceKey address, String comment, InstanceKey member, Duration timeout) {
         return Optional.of(() -> {
             network.checkLoginAt(address);
             InstanceKey server = network.reachedAt(address).map(SimServer::key).orElse(address);

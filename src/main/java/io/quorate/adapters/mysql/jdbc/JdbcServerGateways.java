@@ -174,14 +174,15 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     @Override
-    public Optional<IdentityReader> forIdentity(InstanceKey address, InstanceKey member, Duration timeout) {
+    public Optional<IdentityReader> forIdentity(
+            InstanceKey address, String comment, InstanceKey member, Duration timeout) {
         ConnectionGuard guard = guardForProxy(address, member, timeout);
         return Optional.of(() -> {
             try {
                 return guard.call(timeout, (connection, deadline) -> {
                     // A proxy that splits reads from writes sends a transaction and a locking read to the writer.
-                    connection.query("BEGIN");
-                    return Row.firstOf(connection.query("SELECT " + IDENTITY + " FOR UPDATE"))
+                    connection.query(comment + "BEGIN");
+                    return Row.firstOf(connection.query(comment + "SELECT " + IDENTITY + " FOR UPDATE"))
                             .orElse("");
                 });
             } finally {

@@ -28,6 +28,22 @@ public interface Proxy extends AutoCloseable {
      */
     boolean canWriteTo(InstanceKey server) throws ProxyException;
 
+    /** Whether the proxy could send connections to the server if that became the writer. Known after {@link #read}. */
+    default boolean reaches(InstanceKey server) {
+        return true;
+    }
+
+    /**
+     * Adds the servers that the proxy lacks, follows changed addresses, and removes what it has added for servers that
+     * have left, as far as the proxy's configuration allows. Changes no route. Must directly follow {@link #read}.
+     */
+    default void register(ClusterServers servers, Guard guard) throws ProxyException {}
+
+    /** An SQL comment that sends a statement to this cluster's writer, if the address alone does not select the cluster. */
+    default String writerComment() {
+        return "";
+    }
+
     /**
      * Makes the proxy follow the route, and sends no change if it already does. Other writers are removed, and their
      * writer connections closed, before the primary is added. A removed reader keeps its open connections. A hold

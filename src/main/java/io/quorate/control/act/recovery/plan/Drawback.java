@@ -8,24 +8,26 @@ public enum Drawback {
     DOWNTIMED(2),
     /** The applier is blocked by a lock or is waiting: ranks after every candidate that is not blocked. */
     BLOCKED(4),
-    /** The replica's rows may differ, which is worse than a delay: ranks after blocked and downtimed candidates. */
-    DATA_ERROR(8),
+    /** A proxy could not send writes to it, so the outage would last: ranks after blocked and downtimed candidates. */
+    UNREACHED_BY_PROXY(8),
+    /** The replica's rows may differ, which is worse than an outage: ranks after all candidates above. */
+    DATA_ERROR(16),
     /**
      * The replica made no progress while catching up in this recovery. It is tried again only if promoting any other
      * candidate would lose more transactions.
      */
-    STALLED(16),
+    STALLED(32),
     /**
      * The replica has filters, which {@code AllowFilteredPromotion} tolerates: ranks after every candidate with
      * complete data.
      */
-    FILTERED(32),
+    FILTERED(64),
     /** Promoted only when an operator names the replica. */
-    NEEDS_OPERATOR(64),
+    NEEDS_OPERATOR(128),
     /** Quorate's MySQL account lacks a privilege that the promotion needs on this replica. */
-    MISSING_PRIVILEGE(128),
+    MISSING_PRIVILEGE(256),
     /** Never promoted. */
-    FORBIDDEN(256);
+    FORBIDDEN(512);
 
     private final int weight;
 

@@ -54,6 +54,11 @@ final class ManagedProxy {
         return definition;
     }
 
+    /** See {@link Proxy#writerComment}. */
+    String writerComment() {
+        return proxy.writerComment();
+    }
+
     /** The aliases of the clusters that the configuration assigns to this part of the proxy. */
     List<String> claimants() {
         return claimants;

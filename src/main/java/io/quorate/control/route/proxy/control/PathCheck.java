@@ -28,6 +28,9 @@ final class PathCheck {
     private static final Duration INTERVAL = Duration.ofSeconds(4);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** If two listeners share a port, some logins reach the primary by chance. */
+    private static final int LOGINS_AFTER_MISROUTE = 10;
+
     /** Refused logins must not lock the account or fill the server's log. */
     private static final Duration INTERVAL_AFTER_REFUSED_LOGIN = Duration.ofMinutes(10);
 
@@ -60,10 +63,10 @@ final class PathCheck {
         this.workedAt = context.tasks().instant();
     }
 
-    static Optional<PathCheck> of(ProxyContext context, InstanceKey address, InstanceKey primary) {
+    static Optional<PathCheck> of(ProxyContext context, InstanceKey address, String comment, InstanceKey primary) {
         var gateways = context.services().gateways();
-        return gateways.forIdentity(address, primary, TIMEOUT)
-                .flatMap(throughProxy -> gateways.forIdentity(primary, primary, TIMEOUT)
+        return gateways.forIdentity(address, comment, primary, TIMEOUT)
+                .flatMap(throughProxy -> gateways.forIdentity(primary, "", primary, TIMEOUT)
                         .map(direct -> new PathCheck(context, address, primary, throughProxy, direct)));
     }
 
@@ -93,6 +96,10 @@ final class PathCheck {
     private void run() {
         try {
             Optional<String> problem = findProblem();
+            boolean wasMisrouted = failure.filter(Failure::isProven).isPresent();
+            for (int logins = 1; wasMisrouted && problem.isEmpty() && logins < LOGINS_AFTER_MISROUTE; logins++) {
+                problem = findProblem();
+            }
             if (problem.isPresent()) {
                 recordFailure(problem.get(), /* isProven= */ true);
             } else {

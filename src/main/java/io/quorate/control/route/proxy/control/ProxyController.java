@@ -122,11 +122,21 @@ public final class ProxyController implements ClusterProxies {
     public List<InstanceKey> writerAddresses(InstanceKey member) {
         return checksOf(member).stream()
                 .map(RouteCheck::managed)
-                .filter(managed -> managed.cluster().isPresent())
+                .filter(managed -> managed.cluster().isPresent() && !sharesWriterAddress(managed))
                 .flatMap(
                         managed -> managed.definition().writerAddress().flatMap(ProxyDefinition::parseAddress).stream())
                 .distinct()
                 .toList();
+    }
+
+    /** The account then selects the cluster, as in ProxySQL, so Quorate's own account may lead to another one. */
+    private boolean sharesWriterAddress(ManagedProxy proxy) {
+        return assignments.all().stream()
+                .map(RouteCheck::managed)
+                .anyMatch(other -> !other.cluster().equals(proxy.cluster())
+                        && other.definition()
+                                .writerAddress()
+                                .equals(proxy.definition().writerAddress()));
     }
 
     @Override

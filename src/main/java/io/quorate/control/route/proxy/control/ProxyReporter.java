@@ -26,14 +26,19 @@ final class ProxyReporter {
     private List<ProxyStatus> published = List.of();
     private Optional<PathCheck> pathCheck = Optional.empty();
     private List<InstanceKey> lastWriters = List.of();
+    private List<InstanceKey> unreached = List.of();
 
     ProxyReporter(ProxyContext context, ManagedProxy managed) {
         this.context = context;
         this.managed = managed;
     }
 
-    /** @param primary the server that should get the writes */
-    void reportState(ProxyState state, Optional<Member> primary) {
+    /**
+     * @param primary the server that should get the writes
+     * @param unreachedServers the cluster's servers to which the proxy could not send connections
+     */
+    void reportState(ProxyState state, Optional<Member> primary, List<InstanceKey> unreachedServers) {
+        unreached = unreachedServers;
         lastWriters = state.writers();
         Optional<ProxyState> read = Optional.of(state);
         if (state.isHeld()) {
@@ -54,6 +59,12 @@ final class ProxyReporter {
                     Condition.MISROUTED,
                     read,
                     "writes go to the primary " + primary.get().key() + ", which does not answer",
+                    now());
+        } else if (unreached.contains(primary.get().key())) {
+            publish(
+                    Condition.MISROUTED,
+                    read,
+                    "it cannot reach the primary " + primary.get().key(),
                     now());
         } else if (pathFailure.isPresent()) {
             publish(
@@ -99,7 +110,8 @@ final class ProxyReporter {
             pathCheck = managed.definition()
                     .writerAddress()
                     .flatMap(ProxyDefinition::parseAddress)
-                    .flatMap(address -> key.flatMap(server -> PathCheck.of(context, address, server)));
+                    .flatMap(address ->
+                            key.flatMap(server -> PathCheck.of(context, address, managed.writerComment(), server)));
         }
         pathCheck.ifPresent(PathCheck::startIfDue);
         return pathCheck.flatMap(PathCheck::failure);
@@ -122,6 +134,7 @@ final class ProxyReporter {
                         definition.writerAddress(),
                         condition,
                         state,
+                        unreached,
                         Optional.of(problem).filter(text -> condition != Condition.OK),
                         since,
                         now()))

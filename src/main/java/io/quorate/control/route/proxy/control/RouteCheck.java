@@ -9,6 +9,7 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.model.InstanceKey;
@@ -75,7 +76,12 @@ final class RouteCheck {
             } else {
                 inheritedHold = null;
             }
-            reporter.reportState(state, rules.flatMap(RouteRules::primaryMember));
+            List<InstanceKey> unreached = rules.stream()
+                    .flatMap(cluster -> cluster.cluster().members().stream())
+                    .map(Member::key)
+                    .filter(server -> !proxy.reaches(server))
+                    .toList();
+            reporter.reportState(state, rules.flatMap(RouteRules::primaryMember), unreached);
             return state;
         } catch (ProxyException e) {
             if (lease.nodeName().isEmpty() || lease.rejectionReason().isEmpty()) {
@@ -145,6 +151,8 @@ final class RouteCheck {
                         + ", and does not list the primary as " + newWriter.get()
                         + "; name the servers as Quorate does");
             }
+        } else {
+            proxy.register(rules.servers(this::hasLeft), leaseGuard);
         }
         ProxyRoute route = rules.route(found, newWriter, proxy.followsReadOnly());
         Proxy.Guard guard = () -> {
@@ -193,6 +201,17 @@ final class RouteCheck {
                 unfitReaders.put(replica, Optional.empty());
             }
         }
+    }
+
+    /** During a recovery, a cluster's servers may form several topologies. */
+    private boolean hasLeft(InstanceKey server) {
+        FleetView view = context.readModel().view();
+        return context.services().log().state().recoveries().running().isEmpty()
+                && !view.clusterOf(server)
+                        .map(cluster -> LeftBehindServers.owningCluster(view, cluster)
+                                .orElse(cluster)
+                                .alias())
+                        .equals(managed.cluster());
     }
 
     private boolean mayBeReplaced(InstanceKey server) {

@@ -1,6 +1,7 @@
 package io.quorate.control.route.proxy.control;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.ProxyCheck;
 import io.quorate.control.route.proxy.ProxyCheck.Verdict;
 import io.quorate.model.InstanceKey;
@@ -8,6 +9,8 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides where a proxy should send a cluster's connections, without I/O. The topology may be older than the latest
@@ -55,6 +59,22 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .filter(member -> !check.isWithdrawn(member) && check.checkReplica(member.key(), maxLag) == Verdict.OK)
                 .map(Member::key)
                 .toList();
+    }
+
+    /** A replica that lacks rows by design gets reads only if an operator lists it in the proxy. */
+    ClusterServers servers(Predicate<InstanceKey> hasLeft) {
+        return new ClusterServers(
+                cluster.members().stream().map(Member::key).toList(),
+                cluster.members().stream()
+                        .filter(member -> {
+                            ServerVerdict verdict = ServerVerdict.of(member, cluster);
+                            return member.isLastCheckValid()
+                                    && !verdict.has(Condition.REPLICATION_FILTER)
+                                    && !verdict.has(Condition.OTHER_FILTER);
+                        })
+                        .map(Member::key)
+                        .toList(),
+                hasLeft);
     }
 
     /** The cluster's fenced servers, including those that now form a topology of their own. */

@@ -1,22 +1,25 @@
 package io.quorate.control.route.proxy.haproxy;
 
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,34 +62,10 @@ final class HaProxy implements Proxy {
         OFF
     }
 
-    /** @param connections the open connections of each server, by {@link BackendServer#path} */
-    private record Backend(List<BackendServer> servers, Map<String, Integer> connections) {
-
-        static final Backend NONE = new Backend(List.of(), Map.of());
-
-        List<BackendServer> find(InstanceKey key) {
-            return servers.stream().filter(server -> server.key().equals(key)).toList();
-        }
-
-        List<InstanceKey> serving() {
-            return servers.stream()
-                    .filter(BackendServer::isServing)
-                    .map(BackendServer::key)
-                    .distinct()
-                    .toList();
-        }
-
-        int connectionsOf(List<BackendServer> selectedServers) {
-            return selectedServers.stream()
-                    .mapToInt(server -> connections.getOrDefault(server.path(), 0))
-                    .sum();
-        }
-    }
-
     private record Snapshot(Frontend frontend, Backend writers, Backend readers) {}
 
-    private static final Pattern SCRIPT_REPLY =
-            Pattern.compile("held=(true|false) used=(true|false)(?: saved=(yes|no|failed|off))?\\s*");
+    private static final Pattern SCRIPT_REPLY = Pattern.compile(
+            "held=(true|false) used=(true|false)(?: saved=(yes|no|failed|off))?(?:\\n\\S+ \\+\\S*)*\\s*");
 
     /** Longer than the longest drain and the default read-only window together. */
     private static final int HOLD_SECONDS = 30;
@@ -97,7 +76,14 @@ final class HaProxy implements Proxy {
     private final RuntimeApi api;
     private final Sections sections;
 
-    HaProxy(RuntimeApi api, Sections sections) {
+    private final ResolvedNames names;
+
+    private Backend lastWriters = Backend.NONE;
+    private Backend lastReaders = Backend.NONE;
+    private Saved lastSaved = Saved.OFF;
+
+    HaProxy(RuntimeApi api, Sections sections, ResolvedNames names) {
+        this.names = names;
         this.api = api;
         this.sections = sections;
     }
@@ -124,13 +110,73 @@ final class HaProxy implements Proxy {
     }
 
     @Override
+    public boolean reaches(InstanceKey server) {
+        return !lastWriters.find(server).isEmpty();
+    }
+
+    /** Only a backend with spare servers is changed, so a configuration without them keeps the addresses that it has. */
+    @Override
+    public void register(ClusterServers servers, Guard guard) throws ProxyException {
+        if (lastSaved == Saved.OFF || lastSaved == Saved.FAILED || !hasSpares()) {
+            return;
+        }
+        Map<InstanceKey, List<InetAddress>> addresses = resolve(servers.members());
+        List<String> commands = new ArrayList<>(assignmentCommands(lastWriters, addresses, servers));
+        addresses
+                .keySet()
+                .removeIf(key -> !servers.readers().contains(key)
+                        && lastReaders.servers().stream()
+                                .map(BackendServer::key)
+                                .noneMatch(key::equals));
+        commands.addAll(assignmentCommands(lastReaders, addresses, servers));
+        if (!commands.isEmpty()) {
+            commands.add("save quorate " + sections.arguments());
+            change(commands, guard);
+        }
+    }
+
+    private static List<String> assignmentCommands(
+            Backend backend, Map<InstanceKey, List<InetAddress>> addresses, ClusterServers servers) {
+        if (!backend.hasSpares() || backend.assignments().isEmpty()) {
+            return List.of();
+        }
+        List<Assignment> wanted = new AddressPlan(backend, addresses, servers.hasLeft()).assignments();
+        return wanted.equals(backend.assignments().get())
+                ? List.of()
+                : List.of(
+                        ALLOW_SET_VAR,
+                        setCommand("addresses", backend.name(), "str(" + Assignment.format(wanted) + ")"));
+    }
+
+    /** A node that runs beside a server may resolve that server's name to an address that works only on their host. */
+    private Map<InstanceKey, List<InetAddress>> resolve(List<InstanceKey> servers) {
+        List<InstanceKey> usable = servers.stream()
+                .filter(server -> HaProxyKind.isName(server.host()))
+                .toList();
+        Map<String, List<InetAddress>> byHost =
+                names.poll(usable.stream().map(InstanceKey::host).collect(Collectors.toSet()));
+        Map<InstanceKey, List<InetAddress>> addresses = new TreeMap<>();
+        usable.forEach(server -> addresses.put(
+                server,
+                byHost.getOrDefault(server.host(), List.of()).stream()
+                        .filter(address -> !address.isAnyLocalAddress() && !address.isLinkLocalAddress())
+                        .filter(address -> !address.isLoopbackAddress() || api.isLocal())
+                        .toList()));
+        return addresses;
+    }
+
+    private boolean hasSpares() {
+        return lastWriters.hasSpares() || lastReaders.hasSpares();
+    }
+
+    @Override
     public void route(ProxyRoute route, Guard guard) throws ProxyException {
         Snapshot snapshot = snapshot();
         List<String> commands = new ArrayList<>(writerCommands(snapshot.writers(), route.primary()));
         // Readers are added first, so that the backend is never empty in between.
         List<BackendServer> readers = snapshot.readers().servers();
         readers.stream()
-                .filter(server -> route.readers().contains(server.key()) && !server.isEnabled())
+                .filter(server -> route.readers().contains(server.key()) && server.hasAddress() && !server.isEnabled())
                 .forEach(server -> commands.add(server.enableCommand()));
         readers.stream()
                 .filter(server -> !route.readers().contains(server.key()) && !server.isDisabled())
@@ -234,11 +280,14 @@ final class HaProxy implements Proxy {
         return servers.stream().map(BackendServer::closeCommand).toList();
     }
 
-    /** The script derives the variable's name in the same way. */
     private String setExpiryCommand(String expression) {
-        return "set var proc.quorate_hold_"
-                + HexFormat.of().formatHex(sections.writerFrontend().getBytes(StandardCharsets.UTF_8)) + " "
-                + expression;
+        return setCommand("hold", sections.writerFrontend(), expression);
+    }
+
+    /** The script derives the variable's name in the same way. */
+    private static String setCommand(String purpose, String section, String expression) {
+        return "set var proc.quorate_" + purpose + "_"
+                + HexFormat.of().formatHex(section.getBytes(StandardCharsets.UTF_8)) + " " + expression;
     }
 
     private void changeAndSave(List<String> commands, Frontend frontend, Guard guard) throws ProxyException {
@@ -265,26 +314,24 @@ final class HaProxy implements Proxy {
         if (!hasStatistics(replies)) {
             replies = query(name -> "-1");
         }
-        return new Snapshot(
-                frontend(replies.get(1), replies.get(3), replies.get(replies.size() - 1)),
-                backend(sections.writerBackend(), replies.get(2), replies.get(3)),
-                sections.readerBackend().isPresent()
-                        ? backend(sections.readerBackend().get(), replies.get(4), replies.get(5))
-                        : Backend.NONE);
+        boolean hasAskedForAddresses = hasSpares();
+        String scriptReply = replies.get(replies.size() - 1);
+        Frontend frontend = frontend(replies.get(1), replies.get(3), scriptReply);
+        lastSaved = frontend.saved();
+        lastWriters = Backend.parse(sections.writerBackend(), replies.get(2), replies.get(3), scriptReply);
+        lastReaders = sections.readerBackend().isPresent()
+                ? Backend.parse(sections.readerBackend().get(), replies.get(4), replies.get(5), scriptReply)
+                : Backend.NONE;
+        return hasSpares() && !hasAskedForAddresses ? snapshot() : new Snapshot(frontend, lastWriters, lastReaders);
     }
 
     private boolean hasStatistics(List<String> replies) throws ProxyException {
-        return !statistics(replies.get(1), sections.writerFrontend()).isEmpty()
-                && !statistics(replies.get(3), sections.writerBackend()).isEmpty()
+        return !Table.parseSection(replies.get(1), sections.writerFrontend()).isEmpty()
+                && !Table.parseSection(replies.get(3), sections.writerBackend()).isEmpty()
                 && (sections.readerBackend().isEmpty()
-                        || !statistics(replies.get(5), sections.readerBackend().get())
+                        || !Table.parseSection(
+                                        replies.get(5), sections.readerBackend().get())
                                 .isEmpty());
-    }
-
-    private static List<Table.Row> statistics(String reply, String section) throws ProxyException {
-        return Table.parse(reply, ",", section).stream()
-                .filter(row -> row.cells().get(0).equals(section))
-                .toList();
     }
 
     /** @param selector gives the argument of {@code show stat} for a section's name */
@@ -297,7 +344,7 @@ final class HaProxy implements Proxy {
                     commands.add("show stat " + selector.apply(backend) + " 4 -1");
                 });
         // Last, because the reply is a help text if the script is not loaded.
-        commands.add("show quorate " + sections.arguments());
+        commands.add("show quorate " + sections.arguments() + (hasSpares() ? addressesArgument() : ""));
         String reply = api.query(commands);
         List<String> replies = List.of(reply.split("\n\n", commands.size()));
         if (List.of("user", "operator").contains(replies.get(0))) {
@@ -310,13 +357,18 @@ final class HaProxy implements Proxy {
         return replies;
     }
 
+    /** Sent only if needed, because an older script takes the dash for a backend. */
+    private String addressesArgument() {
+        return sections.readerBackend().isPresent() ? " addresses" : " - addresses";
+    }
+
     private Frontend frontend(String statistics, String serverStatistics, String scriptReply) throws ProxyException {
-        Table.Row row = statistics(statistics, sections.writerFrontend()).stream()
+        Table.Row row = Table.parseSection(statistics, sections.writerFrontend()).stream()
                 .findFirst()
                 .orElseThrow(() -> new ProxyException(sections.writerFrontend()
                         + " is not a frontend or listen section; set \"writerFrontend\" in Proxies"));
         boolean isServerUsed = false;
-        for (Table.Row server : statistics(serverStatistics, sections.writerBackend())) {
+        for (Table.Row server : Table.parseSection(serverStatistics, sections.writerBackend())) {
             isServerUsed |= !server.text("stot").equals("0");
         }
         Matcher script = SCRIPT_REPLY.matcher(scriptReply);
@@ -332,14 +384,5 @@ final class HaProxy implements Proxy {
                 hasScript && script.group(3) != null
                         ? Saved.valueOf(script.group(3).toUpperCase(Locale.ROOT))
                         : Saved.OFF);
-    }
-
-    private static Backend backend(String name, String states, String statistics) throws ProxyException {
-        List<BackendServer> servers = BackendServer.parse(states, name);
-        Map<String, Integer> connections = new HashMap<>();
-        for (Table.Row row : statistics(statistics, name)) {
-            connections.put(name + "/" + row.text("svname"), row.number("scur"));
-        }
-        return new Backend(servers, connections);
     }
 }

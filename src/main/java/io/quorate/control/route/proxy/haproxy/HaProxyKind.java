@@ -1,16 +1,26 @@
 package io.quorate.control.route.proxy.haproxy;
 
+import io.quorate.base.dns.NameLookups;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyKind;
 import io.quorate.model.proxies.ProxyDefinition;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The configuration of a proxy of the type {@code haproxy}. */
 public final class HaProxyKind implements ProxyKind {
+
+    /** With a number, the name of a server that Quorate may point to any MySQL server. */
+    public static final String SPARE_PREFIX = "quorate_spare";
+
+    /** The address of a server that leads nowhere. It is from a network that RFC 5737 reserves for documentation. */
+    public static final String NO_ADDRESS = "192.0.2.0";
 
     private static final String WRITER_BACKEND = "writerBackend";
     private static final String WRITER_FRONTEND = "writerFrontend";
@@ -19,6 +29,16 @@ public final class HaProxyKind implements ProxyKind {
 
     /** The characters that HAProxy allows in names. None of them has a meaning in a command. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:-]+");
+
+    private final Function<String, CompletableFuture<List<InetAddress>>> resolver;
+
+    public HaProxyKind() {
+        this(new NameLookups()::addresses);
+    }
+
+    HaProxyKind(Function<String, CompletableFuture<List<InetAddress>>> resolver) {
+        this.resolver = resolver;
+    }
 
     @Override
     public String type() {
@@ -53,7 +73,10 @@ public final class HaProxyKind implements ProxyKind {
 
     @Override
     public Proxy open(ProxyDefinition definition, String clusterAlias, Duration timeout) {
-        return new HaProxy(new RuntimeApi(definition.address(), timeout), sections(definition, clusterAlias));
+        return new HaProxy(
+                new RuntimeApi(definition.address(), timeout),
+                sections(definition, clusterAlias),
+                new ResolvedNames(resolver));
     }
 
     private static HaProxy.Sections sections(ProxyDefinition definition, String alias) {

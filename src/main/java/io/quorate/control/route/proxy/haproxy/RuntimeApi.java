@@ -98,6 +98,11 @@ record RuntimeApi(String address, Duration timeout) {
         key.selector().select(readyKey -> {}, remainingMillis);
     }
 
+    /** Whether the address itself shows that HAProxy runs on this node's host. */
+    boolean isLocal() {
+        return isUnixSocket(address) || address.matches("(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
+    }
+
     static boolean isUnixSocket(String address) {
         return address.startsWith("/");
     }

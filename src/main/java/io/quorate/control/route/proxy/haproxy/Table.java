@@ -43,4 +43,11 @@ final class Table {
                 .map(line -> new Row(columns, List.of(line.split(separator, -1))))
                 .toList();
     }
+
+    /** The rows of one section in a reply to {@code show stat}. */
+    static List<Row> parseSection(String reply, String section) throws ProxyException {
+        return parse(reply, ",", section).stream()
+                .filter(row -> row.cells().get(0).equals(section))
+                .toList();
+    }
 }

@@ -1,5 +1,6 @@
 package io.quorate.control.route.proxy.proxysql;
 
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.proxysql.ServerRow.Status;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.proxies.ProxyRoute;
@@ -57,6 +58,17 @@ record Hostgroups(int writer, OptionalInt reader, List<ServerRow> rows) {
                         writers().filter(ServerRow::isEnabled).map(ServerRow::server))
                 .distinct()
                 .forEach(server -> newRow(hostgroup, server).ifPresent(missing::add)));
+        return missing;
+    }
+
+    /** The rows with which every member can get writes, and every possible reader reads. */
+    List<NewRow> missingRows(ClusterServers servers) {
+        List<NewRow> missing = new ArrayList<>();
+        servers.members().stream()
+                .filter(server -> !lists(server))
+                .forEach(server -> newRow(writer, server).ifPresent(missing::add));
+        reader.ifPresent(hostgroup ->
+                servers.readers().forEach(server -> newRow(hostgroup, server).ifPresent(missing::add)));
         return missing;
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.control.route.proxy.proxysql;
 
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.control.route.proxy.proxysql.ServerTables.Snapshot;
@@ -22,12 +23,17 @@ final class ProxySql implements Proxy {
     private final ServerTables tables;
     private final int writer;
     private final OptionalInt reader;
+    private final boolean addsServers;
 
     /** Whether a route without a primary may be applied, although it cannot show whose hostgroups these are. */
     private boolean isKnownToServeCluster;
 
-    /** @param isClusterNamed false if the definition matches every cluster, as the keys of ProxySQL's fork do */
-    ProxySql(AdminConnection admin, int writer, OptionalInt reader, boolean isClusterNamed) {
+    /**
+     * @param isClusterNamed false if the definition matches every cluster, as the keys of ProxySQL's fork do
+     * @param addsServers whether new replicas also get rows in the reader hostgroup
+     */
+    ProxySql(AdminConnection admin, int writer, OptionalInt reader, boolean isClusterNamed, boolean addsServers) {
+        this.addsServers = addsServers;
         this.admin = admin;
         this.tables = new ServerTables(admin, writer, reader);
         this.writer = writer;
@@ -58,6 +64,32 @@ final class ProxySql implements Proxy {
     @Override
     public boolean canWriteTo(InstanceKey server) throws ProxyException {
         return tables.read().memory().lists(server);
+    }
+
+    @Override
+    public boolean reaches(InstanceKey server) {
+        return tables.lastRead()
+                .filter(snapshot -> snapshot.memory().lists(server))
+                .filter(snapshot -> snapshot.runtime()
+                        .writers()
+                        .noneMatch(row -> row.server().equals(server) && row.status() == ServerRow.Status.SHUNNED))
+                .isPresent();
+    }
+
+    /** The next {@link #route} loads and saves the rows. */
+    @Override
+    public void register(ClusterServers servers, Guard guard) throws ProxyException {
+        Hostgroups memory = tables.lastRead().orElseThrow().memory();
+        if (addsServers && servers.members().stream().anyMatch(memory::lists)) {
+            for (Hostgroups.NewRow row : memory.missingRows(servers)) {
+                execute(ServerTables.insert(row), guard);
+            }
+        }
+    }
+
+    @Override
+    public String writerComment() {
+        return "/* hostgroup=" + writer + " */ ";
     }
 
     @Override

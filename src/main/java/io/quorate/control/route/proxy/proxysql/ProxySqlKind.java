@@ -26,6 +26,7 @@ public final class ProxySqlKind implements ProxyKind {
     private static final String READER = "readerHostgroup";
     private static final String TLS = "tls";
     private static final String CA_FILE = "caFile";
+    private static final String ADD_SERVERS = "addServers";
 
     @Override
     public String type() {
@@ -34,7 +35,7 @@ public final class ProxySqlKind implements ProxyKind {
 
     @Override
     public List<String> optionNames() {
-        return List.of(USER, "password", WRITER, READER, TLS, CA_FILE);
+        return List.of(USER, "password", WRITER, READER, TLS, CA_FILE, ADD_SERVERS);
     }
 
     @Override
@@ -55,6 +56,9 @@ public final class ProxySqlKind implements ProxyKind {
             mistakes.add(TLS + " must be true or false");
         } else if (definition.option(CA_FILE).isPresent() && !usesTls(definition)) {
             mistakes.add(CA_FILE + " has no effect without TLS; set " + TLS + " to true");
+        }
+        if (!definition.option(ADD_SERVERS).orElse("false").matches("true|false")) {
+            mistakes.add(ADD_SERVERS + " must be true or false");
         }
         return mistakes;
     }
@@ -98,7 +102,8 @@ public final class ProxySqlKind implements ProxyKind {
                 new AdminConnection(login, timeout),
                 hostgroup(definition, WRITER).orElseThrow(),
                 hostgroup(definition, READER),
-                !definition.clusters().equals(ALL_CLUSTERS));
+                !definition.clusters().equals(ALL_CLUSTERS),
+                definition.option(ADD_SERVERS).equals(Optional.of("true")));
     }
 
     private static Optional<InstanceKey> address(ProxyDefinition definition) {

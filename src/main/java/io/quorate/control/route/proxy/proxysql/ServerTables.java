@@ -27,6 +27,7 @@ final class ServerTables {
     private final int writer;
     private final OptionalInt configuredReader;
     private boolean isMonitored;
+    private Optional<Snapshot> lastRead = Optional.empty();
 
     ServerTables(AdminConnection admin, int writer, OptionalInt configuredReader) {
         this.admin = admin;
@@ -52,10 +53,15 @@ final class ServerTables {
                                     .map(ServerTables::serverRow)
                                     .toList()))
                     .toList();
-            return new Snapshot(copies.get(0), copies.get(1), copies.get(2));
+            lastRead = Optional.of(new Snapshot(copies.get(0), copies.get(1), copies.get(2)));
+            return lastRead.get();
         } catch (IllegalArgumentException e) {
             throw new ProxyException("mysql_servers has a value that Quorate cannot read: " + e.getMessage(), e);
         }
+    }
+
+    Optional<Snapshot> lastRead() {
+        return lastRead;
     }
 
     private static ServerRow serverRow(List<String> row) {
@@ -119,7 +125,7 @@ final class ServerTables {
     boolean pinsSessionsAfterInserts() throws ProxyException {
         return admin
                 .query(
-                        "SELECT variable_value FROM global_variables WHERE variable_name = 'mysql-auto_increment_delay_multiplex'")
+                        "SELECT variable_value FROM runtime_global_variables WHERE variable_name = 'mysql-auto_increment_delay_multiplex'")
                 .stream()
                 .anyMatch(row -> !row.get(0).equals("0"));
     }

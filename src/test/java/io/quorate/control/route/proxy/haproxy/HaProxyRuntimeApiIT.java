@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.base.dns.NameLookups;
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.demo.sandbox.FreePort;
@@ -20,14 +22,17 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,12 +46,14 @@ class HaProxyRuntimeApiIT {
 
     private static final Proxy.Guard ALLOWED = () -> {};
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final NameLookups LOOKUPS = new NameLookups();
 
     @TempDir
     private Path folder;
 
     private final ServerSocket first = listen();
     private final ServerSocket second = listen();
+    private final Map<String, String> addresses = new HashMap<>();
     private SandboxHaProxy haproxy;
     private Proxy proxy;
 
@@ -272,6 +279,117 @@ class HaProxyRuntimeApiIT {
     }
 
     @Test
+    void anAddedServerGetsWritesAlsoAfterAReloadAndARestartWithoutQuorate() throws Exception {
+        try (ServerSocket third = listen()) {
+            InstanceKey added = new InstanceKey("db3.invalid", third.getLocalPort());
+            addresses.put(added.host(), "127.0.0.1");
+            proxy.route(route(first, second), ALLOWED);
+            assertThat(proxy.canWriteTo(added)).isFalse();
+
+            register(key(first), key(second), added);
+            proxy.route(new ProxyRoute(Optional.of(added), List.of(added)), ALLOWED);
+
+            assertLeadsTo(haproxy.writerAddress(), third);
+            haproxy.reload();
+            assertLeadsTo(haproxy.writerAddress(), third);
+            haproxy.restart();
+            assertLeadsTo(haproxy.readerAddress(), third);
+            assertLeadsTo(haproxy.writerAddress(), third);
+            assertThat(open(haproxy.adminAddress().toString(), "shop", Map.of()).read())
+                    .isEqualTo(new ProxyState(List.of(added), List.of(added), false));
+        }
+    }
+
+    @Test
+    void followsAChangedAddressAndKeepsItWhileTheNameDoesNotResolve() throws Exception {
+        try (ServerSocket moved = new ServerSocket(first.getLocalPort(), 100, InetAddress.getByName("127.0.0.2"))) {
+            moved.setSoTimeout((int) TIMEOUT.toMillis());
+            InstanceKey named = new InstanceKey("db1.invalid", first.getLocalPort());
+            restartWith(text -> text.replace(key(first).toString(), named.toString()));
+            assertThat(proxy.canWriteTo(named)).isFalse();
+            addresses.put(named.host(), "127.0.0.1");
+            register(named, key(second));
+            proxy.route(new ProxyRoute(Optional.of(named), List.of(key(second))), ALLOWED);
+            assertLeadsTo(haproxy.writerAddress(), first);
+
+            addresses.put(named.host(), "127.0.0.2");
+            register(named, key(second));
+            assertLeadsTo(haproxy.writerAddress(), moved);
+
+            addresses.remove(named.host());
+            register(named, key(second));
+            haproxy.reload();
+            assertLeadsTo(haproxy.writerAddress(), moved);
+        }
+    }
+
+    @Test
+    void reusesTheSpareServersOfServersThatHaveLeft() throws Exception {
+        proxy.route(route(first, second), ALLOWED);
+        for (int port = 1; port <= 20; port++) {
+            register(key(first), key(second), new InstanceKey("127.0.0.3", port));
+
+            assertThat(proxy.canWriteTo(new InstanceKey("127.0.0.3", port))).isTrue();
+            assertThat(proxy.reaches(new InstanceKey("127.0.0.3", port - 1))).isFalse();
+        }
+        assertThat(proxy.read()).isEqualTo(state(first, second, false));
+    }
+
+    @Test
+    void assignsNoAddressIfItKnowsAServerUnderAnotherOne() throws Exception {
+        InstanceKey named = new InstanceKey("db1.invalid", first.getLocalPort());
+        InstanceKey added = new InstanceKey("127.0.0.3", 1);
+        restartWith(text -> text.replace("server " + key(first), "server " + named));
+        addresses.put(named.host(), "127.0.0.2");
+        proxy.route(new ProxyRoute(Optional.of(named), List.of(key(second))), ALLOWED);
+
+        register(named, key(second), added);
+
+        assertLeadsTo(haproxy.writerAddress(), first);
+        assertThat(proxy.canWriteTo(added)).isFalse();
+    }
+
+    @Test
+    void changesNoAddressInAFileWithoutSpareServers() throws Exception {
+        InstanceKey added = new InstanceKey("127.0.0.3", 1);
+        restartWith(text -> text.replaceAll(".*server-template.*", ""));
+        proxy.route(route(first, second), ALLOWED);
+
+        proxy.read();
+        proxy.register(new ClusterServers(List.of(key(first), added), List.of(added), server -> true), () -> {
+            throw new ProxyException("no change is expected");
+        });
+
+        assertThat(proxy.canWriteTo(added)).isFalse();
+    }
+
+    @Test
+    void addsServersWithoutAReaderBackend() throws Exception {
+        proxy = open(haproxy.adminAddress().toString(), "shop", Map.of("readerBackend", ""));
+        InstanceKey added = new InstanceKey("127.0.0.3", 1);
+
+        register(key(first), added);
+
+        assertThat(proxy.canWriteTo(added)).isTrue();
+    }
+
+    /** Runs two checks, because a check uses the lookups that the previous one has started. */
+    private void register(InstanceKey... members) throws ProxyException {
+        List<InstanceKey> keys = List.of(members);
+        for (int check = 0; check < 2; check++) {
+            proxy.read();
+            proxy.register(new ClusterServers(keys, keys, server -> !keys.contains(server)), ALLOWED);
+        }
+    }
+
+    private CompletableFuture<List<InetAddress>> resolve(String host) {
+        String address = host.endsWith(".invalid") ? addresses.get(host) : host;
+        return address == null
+                ? CompletableFuture.failedFuture(new UnknownHostException(host))
+                : LOOKUPS.addresses(address);
+    }
+
+    @Test
     void aClosedFrontendHasNoWriter() throws Exception {
         proxy.route(route(first, second), ALLOWED);
         haproxy.command("disable frontend shop_primary");
@@ -319,6 +437,7 @@ class HaProxyRuntimeApiIT {
         String guardedAddress = "127.0.0.1:" + FreePort.allocate();
         String sample = Files.readString(Path.of("conf/haproxy-managed.cfg"))
                 .replaceAll(" (user|group) haproxy", "")
+                .replace("log /dev/log", "log stderr")
                 .replace("stats socket", "stats socket " + operator + " level operator\n  stats socket")
                 .replace("/run/haproxy/admin.sock", admin.toString())
                 .replace("0.0.0.0:9999", guardedAddress)
@@ -361,8 +480,8 @@ class HaProxyRuntimeApiIT {
         assertThat(client.getInputStream().read()).isEqualTo(42);
     }
 
-    private static Proxy open(String address, String alias, Map<String, String> options) {
-        return new HaProxyKind().open(definition(address, options), alias, TIMEOUT);
+    private Proxy open(String address, String alias, Map<String, String> options) {
+        return new HaProxyKind(this::resolve).open(definition(address, options), alias, TIMEOUT);
     }
 
     private static ProxyDefinition definition(String address, Map<String, String> options) {

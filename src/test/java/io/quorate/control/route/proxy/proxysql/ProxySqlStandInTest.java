@@ -52,7 +52,8 @@ class ProxySqlStandInTest {
                 new AdminConnection(login(standIn.address(), false, Optional.empty()), TIMEOUT),
                 1,
                 OptionalInt.empty(),
-                true);
+                true,
+                /* addsServers= */ false);
         proxy.route(route(DB1, DB2, DB3), LEADER);
     }
 
@@ -120,8 +121,19 @@ class ProxySqlStandInTest {
     @Test
     void warnsWhileInsertsPinSessions() throws Exception {
         assertThat(proxy.risks()).hasSize(1);
-        standIn.execute("UPDATE global_variables SET variable_value = '0'");
+        standIn.execute("UPDATE runtime_global_variables SET variable_value = '0'");
         assertThat(proxy.risks()).isEmpty();
+    }
+
+    @Test
+    void doesNotReachAShunnedWriter() throws Exception {
+        proxy.read();
+        assertThat(proxy.reaches(DB1)).isTrue();
+
+        standIn.admin().shun(DB1);
+
+        proxy.read();
+        assertThat(proxy.reaches(DB1)).isFalse();
     }
 
     @Test

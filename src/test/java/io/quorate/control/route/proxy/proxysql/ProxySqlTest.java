@@ -3,6 +3,7 @@ package io.quorate.control.route.proxy.proxysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
 import io.quorate.model.InstanceKey;
@@ -10,6 +11,8 @@ import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
+import io.quorate.setup.KnownProxies;
+import io.quorate.setup.ProxyCluster;
 import io.quorate.setup.ProxySetup;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -95,7 +98,11 @@ class ProxySqlTest {
     void theGeneratedStatementsRouteNothingUntilQuorateDoesAndCanBeRepeated() throws Exception {
         removeTestRows();
         String[] statements = ProxySetup.proxySql(
-                        "shop", List.of(DB1, DB2, DB3), List.of(login.address()), login.user(), 9010)
+                        new ProxyCluster("shop", List.of(DB1, DB2, DB3), 9010),
+                        List.of(login.address()),
+                        login.user(),
+                        6033,
+                        new KnownProxies(List.of(), Optional.empty()))
                 .configuration()
                 .split(";\n");
         Proxy generated = open(Map.of("readerHostgroup", "9011"), "shop");
@@ -106,6 +113,25 @@ class ProxySqlTest {
         run(statements);
 
         assertThat(generated.read()).isEqualTo(new ProxyState(List.of(DB2), List.of(DB1, DB3), false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewServerGetsRowsAndReadsOnlyWithAddServers(boolean addsServers) throws Exception {
+        InstanceKey added = new InstanceKey("added.invalid", 3306);
+        InstanceKey filtered = new InstanceKey("filtered.invalid", 3306);
+        Proxy adding = open(Map.of("readerHostgroup", "9020", "addServers", Boolean.toString(addsServers)), "shop");
+        adding.read();
+        assertThat(adding.reaches(filtered)).isFalse();
+
+        adding.register(
+                new ClusterServers(List.of(DB1, DB2, added, filtered), List.of(DB1, DB2, added), server -> false),
+                LEADER);
+        adding.route(route(DB1, DB2, added), LEADER);
+
+        assertThat(adding.read().readers()).isEqualTo(addsServers ? List.of(added, DB2) : List.of(DB2));
+        assertThat(adding.reaches(added)).isTrue();
+        assertThat(adding.reaches(filtered)).isEqualTo(addsServers);
     }
 
     @Test

@@ -71,8 +71,8 @@ final class StandInAdmin implements AutoCloseable {
                     + " offline_hostgroup INT NOT NULL, active INT NOT NULL DEFAULT 1)");
         }
         run(
-                "CREATE TABLE global_variables (variable_name VARCHAR PRIMARY KEY, variable_value VARCHAR)",
-                "INSERT INTO global_variables VALUES ('mysql-auto_increment_delay_multiplex', '5')",
+                "CREATE TABLE runtime_global_variables (variable_name VARCHAR PRIMARY KEY, variable_value VARCHAR)",
+                "INSERT INTO runtime_global_variables VALUES ('mysql-auto_increment_delay_multiplex', '5')",
                 "CREATE TABLE routing.used (hostgroup_id INT, hostname VARCHAR, port INT)",
                 "CREATE TABLE stats.stats_mysql_connection_pool"
                         + " (hostgroup INT, srv_host VARCHAR, srv_port INT, status VARCHAR, ConnUsed INT)");

@@ -148,6 +148,7 @@ final class EligibilityRules {
             return switch (reason.condition()) {
                 case ERRANT_TRANSACTIONS -> minorFlawObjection(text);
                 case DATA_ERROR -> new Objection(text, Drawback.DATA_ERROR);
+                case UNREACHED_BY_PROXY -> new Objection(text, Drawback.UNREACHED_BY_PROXY);
                 case DOWNTIMED -> new Objection(text, Drawback.DOWNTIMED);
                 case OFFLINE_MODE, APPLIER_BLOCKED, LOCK_HELD -> new Objection(text, Drawback.BLOCKED);
                 default -> new Objection(text, Drawback.MINOR_FLAW);

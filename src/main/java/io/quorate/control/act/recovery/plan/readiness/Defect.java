@@ -7,6 +7,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.health.Condition;
+import io.quorate.model.health.ServerVerdict;
+import io.quorate.model.health.Use;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,11 +66,22 @@ public record Defect(String sentence, String remedy) {
                 .flatMap(Member::instance)
                 .flatMap(server ->
                         ofClientRejection(server, successor + " would be promoted, but clients could not write to it"))
+                .or(() -> ofProxies(successor, snapshot.topology()))
                 .or(() -> ReplicaHealth.findLastingStall(successor, snapshot)
                         .map(diagnosis -> new Defect(
                                 "the expected successor " + ReplicaHealth.describe(diagnosis)
                                         + describeAlternatives(successorForecast, snapshot),
                                 diagnosisRemedy(snapshot))));
+    }
+
+    private static Optional<Defect> ofProxies(InstanceKey successor, Topology topology) {
+        return topology.member(successor).stream()
+                .flatMap(member -> ServerVerdict.of(member, topology).reasons(Use.FAILOVER).stream())
+                .filter(reason -> reason.condition() == Condition.UNREACHED_BY_PROXY)
+                .findFirst()
+                .map(reason -> new Defect(
+                        successor + " would be promoted, but " + reason.text(),
+                        reason.condition().remedy()));
     }
 
     private static String describeAlternatives(
