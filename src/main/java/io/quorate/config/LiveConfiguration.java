@@ -18,6 +18,7 @@ public final class LiveConfiguration {
     private final List<Runnable> listeners = new ArrayList<>();
     private final Overlays overlays;
     private volatile Configuration current;
+    private volatile boolean areFilesRejected;
 
     /**
      * @param initialConfiguration the configuration loaded at start-up
@@ -67,6 +68,22 @@ public final class LiveConfiguration {
      */
     public synchronized Reconfiguration reload(Optional<String> overlay) {
         LoadResult regularResult = fileLoader.get();
+        Reconfiguration result = apply(regularResult, overlay);
+        // A fault in the overlay alone says nothing about the files that the next start reads.
+        if (overlay.isEmpty()
+                || result instanceof Reconfiguration.Accepted
+                || regularResult.configuration().isEmpty()) {
+            areFilesRejected = result instanceof Reconfiguration.Refused;
+        }
+        return result;
+    }
+
+    /** Whether the latest reload of the regular files was refused. */
+    public boolean areFilesRejected() {
+        return areFilesRejected;
+    }
+
+    private Reconfiguration apply(LoadResult regularResult, Optional<String> overlay) {
         Optional<SourceFile> newOverlay;
         try {
             newOverlay = overlay.map(name -> overlays.read(name, regularResult.files()));

@@ -52,13 +52,10 @@ public final class PersistedConflicts {
      */
     public static List<String> asPrimary(Instance server, boolean usesSemiSync, boolean willBeMadeWritable) {
         PersistedConflicts conflicts = new PersistedConflicts(server);
-        if (!willBeMadeWritable) {
-            for (String name : List.of("read_only", "super_read_only")) {
-                if (conflicts.isPersistedAs(name, true)) {
-                    conflicts.messages.add(conflicts.describe(name, true, "as the primary it would refuse writes")
-                            + "; enable RecoverNonWriteableMaster, or run set-writeable after a restart");
-                }
-            }
+        // A persisted read_only is no conflict: quorate prepare sets it, so that a replaced primary returns read-only.
+        if (!willBeMadeWritable && conflicts.isPersistedAs("super_read_only", true)) {
+            conflicts.messages.add(conflicts.describe("super_read_only", true, "as the primary it would refuse writes")
+                    + "; enable RecoverNonWriteableMaster, or run set-writeable after a restart");
         }
         conflicts.addIfPersistedWritable("it would accept writes even if a failover has replaced it");
         conflicts.addIfPersistedAs("offline_mode", true, "it would refuse clients and replicas");

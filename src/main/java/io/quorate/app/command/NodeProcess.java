@@ -2,6 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ConsoleOutput;
+import io.quorate.app.process.ServiceStatus;
 import io.quorate.app.process.Signals;
 import io.quorate.base.concurrent.PeriodicTask;
 import java.io.PrintWriter;
@@ -52,6 +53,7 @@ final class NodeProcess {
         Optional.ofNullable(SHUTDOWN_HOOK.getAndSet(hook)).ifPresent(Runtime.getRuntime()::removeShutdownHook);
         var unused = node.failure().thenAccept(process::scheduleHalt);
         node.whenStarted(JvmSizing::follow);
+        node.whenListening(ServiceStatus::reportStarted);
         Signals.on("TERM", process::requestStop);
         Signals.on("INT", process::requestStop);
         return process;

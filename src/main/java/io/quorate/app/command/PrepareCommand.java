@@ -74,6 +74,21 @@ public final class PrepareCommand implements Callable<Integer> {
     @Option(names = "--admin-user", paramLabel = "USER", description = "The administrator's account. Default: root.")
     private String adminUser = "root";
 
+    @Option(
+            names = "--ssh",
+            description =
+                    "Log in through each server's local socket, forwarded by ssh. A newly installed server needs this.")
+    private boolean usesSsh;
+
+    @Option(names = "--ssh-user", paramLabel = "USER", description = "The user for --ssh. Default: root.")
+    private Optional<String> sshUser = Optional.empty();
+
+    @Option(
+            names = "--socket",
+            paramLabel = "PATH",
+            description = "The servers' socket, for --ssh. Default: the path that Debian or RHEL uses.")
+    private Optional<String> socket = Optional.empty();
+
     @Option(names = "--replicate", description = "Make empty servers replicas of the first one.")
     private boolean replicates;
 
@@ -242,7 +257,22 @@ public final class PrepareCommand implements Callable<Integer> {
                 replicates,
                 appliesInParallel,
                 WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE))
-                        .filter(table -> features.contains(Feature.WRITE_PROBE)));
+                        .filter(table -> features.contains(Feature.WRITE_PROBE)),
+                ssh());
+    }
+
+    private Optional<Goal.Ssh> ssh() {
+        if (!usesSsh && (sshUser.isPresent() || socket.isPresent())) {
+            throw usage("--ssh-user and --socket need --ssh");
+        }
+        if (!sshUser.stream().allMatch(user -> user.matches("\\w[\\w.@-]*"))) {
+            throw usage("--ssh-user needs a user name, such as root");
+        }
+        // ssh gives a meaning to colons, percent signs and dollar signs in a forwarded path.
+        if (!socket.stream().allMatch(path -> path.matches("/[\\w./@+ -]+"))) {
+            throw usage("--socket needs an absolute path without special characters, such as /run/mysqld/mysqld.sock");
+        }
+        return usesSsh ? Optional.of(new Goal.Ssh(sshUser.orElse("root"), socket)) : Optional.empty();
     }
 
     private static Scope schemaOf(String table) {
@@ -306,8 +336,10 @@ public final class PrepareCommand implements Callable<Integer> {
 
     private Secret adminPassword() {
         return Optional.ofNullable(environment.get(PASSWORD_VARIABLE))
-                .or(() -> terminal.map(console -> console.readPassword("MySQL password of %s: ", adminUser))
+                .or(() -> terminal.map(console -> console.readPassword(
+                                "MySQL password of %s%s: ", adminUser, usesSsh ? " (Enter if it has none)" : ""))
                         .map(String::new))
+                .or(() -> usesSsh ? Optional.of("") : Optional.empty())
                 .map(Secret::of)
                 .orElseThrow(() -> usage("set " + PASSWORD_VARIABLE + " to the password of " + adminUser
                         + ", or run the command on a terminal"));

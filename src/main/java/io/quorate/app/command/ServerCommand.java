@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,11 +57,18 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Overrides SkipOrchestratorDatabaseUpdate: creates the backend's tables if they are missing.")
     private boolean enablesDatabaseUpdate;
 
+    private final CompletableFuture<Node> firstNode = new CompletableFuture<>();
+
     @Override
     public Integer call() throws IOException {
         // Must come first: the JDK reads the DNS cache settings at its first lookup, and the checks below
         // perform lookups.
         DnsCache.lowerTtls();
+        // Without a handler, SIGHUP would end the process. A reload that is requested during the start waits for the
+        // node.
+        Signals.on("HUP", () -> {
+            var unused = firstNode.thenAccept(Node::reload);
+        });
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withCommandLineFlags);
         if (configuration.isEmpty()) {
@@ -92,6 +100,7 @@ public final class ServerCommand implements Callable<Integer> {
             Node node = Node.start(liveConfiguration, NodeMode.ALL);
             NodeProcess process = NodeProcess.install(node, () -> {});
             Signals.on("HUP", node::reload);
+            firstNode.complete(node);
             WarmUpSchedule.start(node);
             if (grabsElection) {
                 node.grabElection();

@@ -1,5 +1,6 @@
 package io.quorate.app.node;
 
+import io.quorate.app.process.ServiceStatus;
 import io.quorate.config.Finding;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.Reconfiguration;
@@ -31,11 +32,9 @@ record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor
     }
 
     void onSignal() {
-        audit.record(
-                "reload-configuration",
-                Optional.empty(),
-                "",
-                "SIGHUP: " + reloadNow(Optional.empty()).message());
+        Outcome outcome = reloadNow(Optional.empty());
+        ServiceStatus.reportReload(outcome.isAccepted(), outcome.message());
+        audit.record("reload-configuration", Optional.empty(), "", "SIGHUP: " + outcome.message());
     }
 
     private Outcome reloadNow(Optional<String> overlay) {

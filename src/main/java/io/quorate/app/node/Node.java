@@ -98,6 +98,11 @@ public final class Node implements AutoCloseable {
         var unused = lifecycle.readModel().thenAccept(action);
     }
 
+    /** Runs the action once the node answers requests; never if the start fails. */
+    public void whenListening(Runnable action) {
+        var unused = lifecycle.localMember().thenRun(action);
+    }
+
     /**
      * Returns the nodes that replicate the log with this node. Empty on a single node, and until the node has started.
      */

@@ -6,6 +6,7 @@ import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.SafetySettings;
 import io.quorate.consensus.journal.JournalCheck;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.NodeClusterStatus;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +76,13 @@ final class NodeHealth implements HealthMonitor.Host {
         if (logProvider.localMember().isEmpty()) {
             checks.add(journalCheck(system));
         }
-        MemberReports reports = channel.filter(unusedChannel -> isRaft())
-                .<MemberReports>map(PeerReports::serve)
+        checks.add(this::checkReload);
+        Supplier<SafetySettings> settings = configuration.derive(SafetySettings::of);
+        Optional<PeerReports> peerReports = channel.filter(unusedChannel -> isRaft())
+                .map(peers -> PeerReports.serve(peers, () -> settings.get().checksums()));
+        peerReports.ifPresent(peers -> checks.add(new SettingsCheck(settings, peers::settingsOfOthers)));
+        MemberReports reports = peerReports
+                .<MemberReports>map(peers -> peers)
                 .orElseGet(() -> new HeartbeatHealthReports(logProvider::reportProblems));
         HealthMonitor startedMonitor = new HealthMonitor(this, nodeCluster, reports, checks);
         monitor = startedMonitor;
@@ -121,6 +128,16 @@ final class NodeHealth implements HealthMonitor.Host {
                 JOURNAL_INTERVAL_SECONDS,
                 JOURNAL_TIMEOUT_SECONDS,
                 () -> JournalCheck.run(Adapter.toClassic(system), "quorate.journal"));
+    }
+
+    /** Leaves out the errors, because they can quote the files, and every role can read a problem. */
+    private Optional<HealthProblem> checkReload() {
+        return configuration.areFilesRejected()
+                ? Optional.of(
+                        new HealthProblem(
+                                Code.RELOAD_FAILED,
+                                "the node has rejected its configuration files; correct the errors that its log names, and reload it"))
+                : Optional.empty();
     }
 
     private static Optional<HealthProblem> checkConsoleOutput() {

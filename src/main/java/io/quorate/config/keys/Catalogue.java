@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * All configuration keys. Loading this class validates them: a duplicate name, or an alias whose target is missing or
@@ -69,6 +70,14 @@ public final class Catalogue {
     /** Finds a key by its exact spelling, and throws {@link IllegalArgumentException} if there is none. */
     public static Key<?> get(String name) {
         return find(name).orElseThrow(() -> new IllegalArgumentException("No configuration key " + name));
+    }
+
+    /** The keys that decide what a leader does to the servers, and that should therefore be equal on all nodes. */
+    public static List<Key<?>> safetyKeys() {
+        return Stream.of(RecoveryKeys.AREA, DurabilityKeys.AREA, RepairKeys.AREA, HookKeys.AREA, ProxyKeys.AREA)
+                .flatMap(area -> area.keys().stream())
+                .filter(Key::isImplemented)
+                .toList();
     }
 
     private static Map<String, Key<?>> indexByName() {

@@ -156,7 +156,7 @@ public final class Sandbox implements AutoCloseable {
         return new TopologyBuilder(this, ServerSpec.of(distribution));
     }
 
-    private ServerInstallation installation(ServerDistribution distribution) {
+    ServerInstallation installation(ServerDistribution distribution) {
         return runIfOpen(() -> find(distribution));
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * A real server with its own folder. It can be stopped, killed, paused and restarted on the same port with the same
  * data. For its accounts, see {@link SandboxAccounts}. Methods block; use from one thread at a time.
  */
-public final class SandboxServer implements AutoCloseable {
+public class SandboxServer implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);

@@ -15,6 +15,7 @@ import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +24,9 @@ import java.util.Set;
 /** The rules for the Quorate service itself. */
 final class ServiceRules {
 
-    /** The findings {@code no_quorum}, {@code node_unreachable} and {@code token_expiring} cover these health checks. */
+    /** One finding for the whole service covers each of these health checks. */
     private static final Set<Code> COVERED_PROBLEMS =
-            EnumSet.of(Code.NO_LEADER, Code.MEMBER_UNREACHABLE, Code.TOKEN_EXPIRING);
+            EnumSet.of(Code.NO_LEADER, Code.MEMBER_UNREACHABLE, Code.TOKEN_EXPIRING, Code.SETTINGS_DIFFER);
 
     /**
      * What one node knows about the service.
@@ -69,6 +70,7 @@ final class ServiceRules {
                         .flatMap(member -> member.knownProblems().stream())
                         .toList())
                 .ifPresent(findings::add);
+        differingSettings(facts.health()).ifPresent(findings::add);
         facts.nodes().nodes().forEach(entry -> findings.addAll(ofPeerReport(entry)));
         facts.node().stores().stream()
                 .filter(store -> store.failingSince().isPresent())
@@ -98,12 +100,45 @@ final class ServiceRules {
                 .filter(problem -> !COVERED_PROBLEMS.contains(problem.code()))
                 .map(problem -> ExpiryFindings.CERTIFICATE_CODES.contains(problem.code())
                         ? ExpiryFindings.ofCertificates(name, problem)
-                        : unhealthy(name, problem.code().apiName(), "fails the check " + problem.describe())
-                                .withSeverity(
-                                        isNeededForFailover && problem.preventsFailover()
-                                                ? FindingSeverity.CRITICAL
-                                                : FindingSeverity.WARNING))
+                        : problem.code() == Code.RELOAD_FAILED
+                                ? reloadFailed(name)
+                                : unhealthy(name, problem.code().apiName(), "fails the check " + problem.describe())
+                                        .withSeverity(
+                                                isNeededForFailover && problem.preventsFailover()
+                                                        ? FindingSeverity.CRITICAL
+                                                        : FindingSeverity.WARNING))
                 .toList();
+    }
+
+    private static DraftFinding reloadFailed(String node) {
+        return DraftFinding.of(
+                        FindingCode.RELOAD_FAILED,
+                        "Node " + node
+                                + " has rejected its configuration files. It runs with its previous settings, and would not start again.",
+                        Actions.instruction(
+                                Kind.NONE,
+                                "Run quorate check-config on node " + node
+                                        + ", correct the errors, and reload the node."))
+                .withSubject(node);
+    }
+
+    /** Every node that differs reports it. The first by name speaks for all, so that each node shows the same finding. */
+    private static Optional<DraftFinding> differingSettings(ServiceHealth health) {
+        return health.members().stream()
+                .filter(MemberHealth::isActive)
+                .sorted(Comparator.comparing(MemberHealth::id))
+                .flatMap(
+                        member -> member.knownProblems().stream()
+                                .filter(problem -> problem.code() == Code.SETTINGS_DIFFER)
+                                .map(
+                                        problem -> DraftFinding.of(
+                                                FindingCode.SETTINGS_DIFFER,
+                                                "On node " + member.id() + ", " + problem.message()
+                                                        + ". A change of leader would change what Quorate does.",
+                                                Actions.instruction(
+                                                        Kind.NONE,
+                                                        "Make these keys equal on every node. Then reload the nodes, or restart them if a key needs that."))))
+                .findFirst();
     }
 
     private static List<DraftFinding> ofPeerReport(NodesReport.Entry entry) {

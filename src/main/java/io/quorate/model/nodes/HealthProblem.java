@@ -43,7 +43,9 @@ public record HealthProblem(Code code, String message) {
         /** A certificate has expired, or is about to. Connections that are open keep working. */
         CERTIFICATE_CRITICAL(Impact.NONE),
         CERTIFICATE_EXPIRING(Impact.NONE),
-        TOKEN_EXPIRING(Impact.NONE);
+        TOKEN_EXPIRING(Impact.NONE),
+        RELOAD_FAILED(Impact.NONE),
+        SETTINGS_DIFFER(Impact.NONE);
 
         private final Impact impact;
 

@@ -190,11 +190,18 @@ final class AccountPlanner {
                     .toList());
             if (!clauses.isEmpty() && (isLogged || !target.grants().containsKey(name))) {
                 String create = "CREATE USER IF NOT EXISTS " + name + " IDENTIFIED BY ";
+                // default_password_lifetime would otherwise lock out the nodes and the replicas. Older MariaDB has no
+                // expiry.
+                String expiry =
+                        target.settings().value("default_password_lifetime").isPresent()
+                                ? " PASSWORD EXPIRE NEVER"
+                                : "";
                 plan.steps.add(new PreparationStep.Statement(
                         target.key(),
-                        create + "'<" + account.passwordKey() + ">'",
+                        create + "'<" + account.passwordKey() + ">'" + expiry,
                         Secret.of(create
-                                + SqlText.quoteWithEscapes(account.password().reveal()))));
+                                + SqlText.quoteWithEscapes(account.password().reveal())
+                                + expiry)));
             }
             clauses.forEach(clause -> plan.run(target, "GRANT " + clause + " TO " + name));
         });

@@ -18,6 +18,7 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,21 +37,32 @@ final class AdminSessions implements AutoCloseable {
 
     private final MySqlSettings settings;
     private final Account administrator;
-    private final NameService nameService = new SystemNameService();
+    private final Optional<SshTunnels> tunnels;
+    private final NameService nameService;
     private final Map<InstanceKey, ServerConnection> connections = new LinkedHashMap<>();
     private final ServerGateways gateways;
 
     /** @param settings for TLS, timeouts and the local address */
-    AdminSessions(MySqlSettings settings, Account administrator) {
-        this.settings = settings.with(MySqlSettings.Options.DEFAULT);
+    AdminSessions(MySqlSettings settings, Account administrator, Optional<Goal.Ssh> ssh) {
         this.administrator = administrator;
+        this.tunnels = ssh.map(SshTunnels::new);
+        this.nameService = tunnels.<NameService>map(sockets -> sockets).orElseGet(SystemNameService::new);
+        // SSH has verified the host. On a socket, the driver needs TLS for the first login with caching_sha2_password.
+        MySqlSettings.Tls tls = ssh.isEmpty()
+                ? settings.tls()
+                : new MySqlSettings.Tls(
+                        MySqlSettings.Tls.Use.IF_REQUIRED,
+                        Optional.empty(),
+                        settings.tls().certificate(),
+                        settings.tls().privateKey(),
+                        /* skipVerify= */ true);
         NameResolution names = settings.nameResolution();
         // The configured queries must not run with the administrator's privileges.
-        MySqlSettings plain = new MySqlSettings(
+        this.settings = new MySqlSettings(
                 administrator.user(),
                 administrator.password(),
                 settings.limits(),
-                settings.tls(),
+                tls,
                 MySqlSettings.Probing.DEFAULT,
                 new NameResolution(
                         NameResolution.ResolveMethod.NONE,
@@ -62,7 +74,7 @@ final class AdminSessions implements AutoCloseable {
                 settings.bindAddress(),
                 MySqlSettings.Options.DEFAULT);
         this.gateways = new JdbcServerGateways(
-                plain, key -> List.of(administrator), Map::of, nameService, InstantSource.system());
+                this.settings, key -> List.of(administrator), Map::of, nameService, InstantSource.system());
     }
 
     /** A node's access to the server, on a new connection of the administrator. The caller closes it. */
@@ -73,6 +85,13 @@ final class AdminSessions implements AutoCloseable {
     /** Returns why the server cannot be used; empty on success. */
     Optional<String> open(InstanceKey key) {
         try {
+            if (tunnels.isPresent()) {
+                tunnels.get().open(key);
+            }
+        } catch (IOException e) {
+            return Optional.of(key + " cannot be reached: " + e.getMessage());
+        }
+        try {
             ServerConnection connection = connect(key, administrator);
             connections.put(key, connection);
             // A statement that waits for a metadata lock makes the application's statements queue behind it.
@@ -82,18 +101,27 @@ final class AdminSessions implements AutoCloseable {
                     ? Optional.empty()
                     : Optional.of(key + " is named twice, or another quorate prepare is working on it");
         } catch (SQLException | IOException e) {
-            if (e instanceof SQLException error && SqlErrors.isAccessDenied(error)) {
-                return Optional.of(key + " refused the administrator's login: " + error.getMessage()
-                        + ". Check --admin-user and the password, and that the account may log in from this host");
-            }
             return Optional.of(describe(key, e));
         }
     }
 
-    private static String describe(InstanceKey key, Exception error) {
-        return SqlErrors.toServerException(key, error, /* isPartial= */ false)
-                .failure()
-                .message();
+    private String describe(InstanceKey key, Exception error) {
+        if (error instanceof SQLException sql && SqlErrors.isAccessDenied(sql)) {
+            return key + " refused the administrator's login: " + SqlErrors.serverText(sql)
+                    + ". Check --admin-user and the password"
+                    + (tunnels.isPresent()
+                            ? ". Without a password, --ssh-user must have the administrator's name"
+                            : ", and that the account may log in from this host. On a new server, root can log in only through the local socket; add --ssh to use it");
+        }
+        ProbeFailure failure =
+                SqlErrors.toServerException(key, error, /* isPartial= */ false).failure();
+        if (failure.kind() != ProbeFailure.Kind.REFUSED) {
+            return failure.message();
+        }
+        return failure.message()
+                + (tunnels.isPresent()
+                        ? ". Check that the server is running, and that sshd permits forwarding (AllowStreamLocalForwarding)"
+                        : ". The server is not running, or it listens only on its own host, as with a distribution's bind-address = 127.0.0.1. Start it, or add --ssh to use its local socket");
     }
 
     Session to(InstanceKey key) {
@@ -111,7 +139,7 @@ final class AdminSessions implements AutoCloseable {
             if (e.getErrorCode() <= 0 || SqlErrors.isTemporary(e)) {
                 throw e;
             }
-            return new Login("", String.valueOf(e.getMessage()));
+            return new Login("", SqlErrors.serverText(e));
         }
         try {
             return new Login(
@@ -129,5 +157,6 @@ final class AdminSessions implements AutoCloseable {
     @Override
     public void close() {
         connections.values().forEach(ServerConnection::close);
+        tunnels.ifPresent(SshTunnels::close);
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param needsDurability whether the configuration asks for lossless clusters
  * @param appliesInParallel whether every server gets parallel apply, even if only that needs a restart
  * @param probeTable empty unless nodes send test writes
+ * @param ssh empty if the administrator logs in over TCP
  */
 public record Goal(
         List<InstanceKey> servers,
@@ -28,7 +29,15 @@ public record Goal(
         Gtids gtids,
         boolean replicates,
         boolean appliesInParallel,
-        Optional<WriteProbeTable> probeTable) {
+        Optional<WriteProbeTable> probeTable,
+        Optional<Ssh> ssh) {
+
+    /**
+     * How to reach each server's local socket.
+     *
+     * @param socket its path on the server's host; empty for the paths that distributions use
+     */
+    public record Ssh(String user, Optional<String> socket) {}
 
     /**
      * @param passwordKey the configuration key that holds the password

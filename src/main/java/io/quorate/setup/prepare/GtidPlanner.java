@@ -48,7 +48,7 @@ final class GtidPlanner {
             return;
         }
         if (!fleet.isInUse(root) && !root.canPersist()) {
-            plan.lack(root, Remedy.OPTION_FILE, "gtid_mode = ON");
+            plan.lackOption(root, "gtid_mode", "gtid_mode = ON");
             addOptions(root);
         } else if (fleet.isInUse(root) && goal.gtids() != Goal.Gtids.ENABLE) {
             lacking.forEach(server -> plan.lack(

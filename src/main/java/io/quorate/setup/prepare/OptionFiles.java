@@ -1,6 +1,7 @@
 package io.quorate.setup.prepare;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,25 @@ import java.util.stream.Collectors;
 
 /** The option files for the servers' {@code conf.d} folders. */
 record OptionFiles(Path folder, List<InstanceKey> servers) {
+
+    /** A server reads a folder in alphabetical order, and the last value counts. */
+    static final String INSTALLED_NAME = "zz-quorate.cnf";
+
+    /** Also true for the name that earlier manuals gave. */
+    static boolean isInstalledCopy(String path) {
+        return path.endsWith("quorate.cnf");
+    }
+
+    /** How to prevail over another option file that gives the variables wrong values. */
+    static String adviceOn(String file, List<String> variables) {
+        String folder = file.substring(0, file.lastIndexOf('/') + 1);
+        boolean canFollow = folder.endsWith(".d/") && file.compareTo(folder + INSTALLED_NAME) < 0;
+        return Printable.escapeLine(
+                file + " sets " + String.join(", ", variables) + ", and overrides any file that is read before it. "
+                        + (canFollow
+                                ? "Use " + folder + INSTALLED_NAME + ", which is read later."
+                                : "Remove those settings from that file."));
+    }
 
     /** {@code HOST.cnf}, or {@code HOST-PORT.cnf} if several servers share the host. */
     Path pathOf(InstanceKey key) {

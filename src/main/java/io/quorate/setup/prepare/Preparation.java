@@ -67,7 +67,7 @@ public final class Preparation {
     /** @param consent asked once the plan is shown, if there is something to apply or to write */
     public Outcome run(MySqlSettings settings, Accounts.Account administrator, BooleanSupplier consent)
             throws InterruptedException {
-        try (AdminSessions sessions = new AdminSessions(settings, administrator)) {
+        try (AdminSessions sessions = new AdminSessions(settings, administrator, goal.ssh())) {
             failIfAny(
                     goal.servers().stream()
                             .flatMap(key -> sessions.open(key).stream())
@@ -208,8 +208,15 @@ public final class Preparation {
                         List.of("cannot write " + optionFiles.pathOf(key) + ": " + e + "; check --option-files"),
                         REPEAT);
             }
-            out.println("  " + key + ": copy " + optionFiles.pathOf(key)
-                    + " to the server's conf.d folder, and restart it");
+            out.println("  " + key + ": copy " + optionFiles.pathOf(key) + " to the server's conf.d folder as "
+                    + OptionFiles.INSTALLED_NAME + ", and restart it");
+            plan.overrides
+                    .getOrDefault(key, Map.of())
+                    .forEach((file, variables) -> out.println("    " + OptionFiles.adviceOn(file, variables)));
+            if (plan.withoutOptionFile.contains(key)) {
+                out.println(
+                        "    If you have done so, the server does not read that folder. Add \"!includedir FOLDER\" to the end of its my.cnf.");
+            }
         }
         plan.lacks.stream()
                 .filter(lack -> lack.remedy() == Remedy.OPERATOR)

@@ -2,11 +2,13 @@ package io.quorate.setup.prepare;
 
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** What the servers lack, and the steps that supply it. The planners fill it in turn. */
 final class PreparationPlan {
@@ -41,6 +43,12 @@ final class PreparationPlan {
     /** Each server's complete options, so that a later option file can replace an earlier one. */
     final Map<InstanceKey, Map<String, String>> options = new LinkedHashMap<>();
 
+    /** For each server, the other option files that give variables a wrong value, with those variables. */
+    final Map<InstanceKey, Map<String, List<String>>> overrides = new HashMap<>();
+
+    /** The servers that have provably read no option file of an earlier run. */
+    final Set<InstanceKey> withoutOptionFile = new HashSet<>();
+
     private PreparationPlan() {}
 
     static PreparationPlan of(Goal goal, Fleet fleet) {
@@ -58,6 +66,21 @@ final class PreparationPlan {
 
     void lack(Server server, Remedy remedy, String text) {
         lacks.add(new Lack(server.key(), remedy, text));
+    }
+
+    /** Records that only an option file can correct the variable, and which other file has set it. */
+    void lackOption(Server server, String variable, String text) {
+        lack(server, Remedy.OPTION_FILE, text);
+        String file = server.origins().get(variable);
+        if (file != null && !OptionFiles.isInstalledCopy(file)) {
+            overrides
+                    .computeIfAbsent(server.key(), key -> new TreeMap<>())
+                    .computeIfAbsent(file, name -> new ArrayList<>())
+                    .add(server.nameOf(variable));
+        }
+        if (!server.origins().isEmpty() && server.origins().values().stream().noneMatch(OptionFiles::isInstalledCopy)) {
+            withoutOptionFile.add(server.key());
+        }
     }
 
     void run(Server server, String sql) {

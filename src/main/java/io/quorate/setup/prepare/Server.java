@@ -17,6 +17,7 @@ import java.util.Set;
  * A server as its administrator sees it.
  *
  * @param probe what a node would see; read before everything else
+ * @param origins the option file that has set each variable, as far as the server tells
  * @param canPersist whether the server has {@code SET PERSIST}, and loads those values when it starts
  * @param startsReadOnly empty if the server does not tell
  * @param binlogReaders the host of each connected reader of the binary log
@@ -28,6 +29,7 @@ record Server(
         Instance probe,
         ServerVersion version,
         ServerSettings settings,
+        Map<String, String> origins,
         boolean canPersist,
         Optional<Boolean> startsReadOnly,
         List<Channel> channels,

@@ -87,6 +87,12 @@ final class ServerReader {
             throw SqlErrors.notSent("the administrator lacks SELECT or PROCESS ON *.*; use an account that has"
                     + " ALL PRIVILEGES ON *.* WITH GRANT OPTION");
         }
+        if (goal.ssh().isPresent()
+                && !value("skip_networking").equals("ON")
+                && !value("port").equals(Integer.toString(key.port()))) {
+            throw SqlErrors.notSent("the socket belongs to a server on port " + value("port")
+                    + "; name that port, or the right socket with --socket");
+        }
         Instance probe = probe();
         boolean canPersist = value("persisted_globals_load").equals("ON");
         ServerSettings settings = new ServerSettings(
@@ -95,6 +101,10 @@ final class ServerReader {
         Map<AccountName, Privileges> grants = new HashMap<>();
         Map<AccountName, String> loginErrors = new HashMap<>();
         Set<AccountName> unverified = new HashSet<>();
+        // On the socket, an anonymous local account takes precedence over those for any host.
+        boolean isShadowed = goal.ssh().isPresent()
+                && !column("SELECT 1 FROM mysql.user WHERE user = '' AND host = 'localhost'")
+                        .isEmpty();
         for (Goal.Account account : goal.accounts()) {
             List<Row> rows = session.query("SELECT host, SUBSTRING_INDEX(USER(), '@', -1) LIKE CONVERT(host USING utf8)"
                     + " COLLATE utf8_general_ci AS is_usable FROM mysql.user WHERE user = "
@@ -107,7 +117,7 @@ final class ServerReader {
             for (Row row : rows) {
                 AccountName name = new AccountName(account.user(), row.textOrEmpty("host"));
                 grants.put(name, new Privileges(column("SHOW GRANTS FOR " + name)));
-                if (!login.refusal().isEmpty() && row.isYes("is_usable")) {
+                if (!login.refusal().isEmpty() && row.isYes("is_usable") && !isShadowed) {
                     loginErrors.put(name, login.refusal());
                 } else if (!login.currentUser().equals(name.user() + "@" + name.host())) {
                     unverified.add(name);
@@ -121,6 +131,7 @@ final class ServerReader {
                 probe,
                 version,
                 settings,
+                origins(),
                 canPersist,
                 startsReadOnly(settings),
                 channels(probe),
@@ -129,6 +140,17 @@ final class ServerReader {
                 loginErrors,
                 unverified,
                 new ContentsReader(goal, session, version, settings).read());
+    }
+
+    private Map<String, String> origins() throws SQLException {
+        if (version.isMariaDb() ? !version.isAtLeast(10, 5, 0) : !version.isAtLeast(8, 0, 0)) {
+            return Map.of();
+        }
+        return variables(
+                session,
+                version.isMariaDb()
+                        ? "SELECT LOWER(variable_name), global_value_path FROM information_schema.system_variables WHERE global_value_origin = 'CONFIG' AND global_value_path <> ''"
+                        : "SELECT variable_name, variable_path FROM performance_schema.variables_info WHERE variable_path <> '' AND variable_source <> 'PERSISTED'");
     }
 
     /** A server tells where the value came from, but forgets the option file's value after {@code SET GLOBAL}. */

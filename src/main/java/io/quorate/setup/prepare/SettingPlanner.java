@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
@@ -16,6 +17,8 @@ import java.util.zip.CRC32;
  * option file, because after {@code SET GLOBAL} a later run could not tell that the file is still missing.
  */
 final class SettingPlanner {
+
+    private static final Pattern LOOPBACK = Pattern.compile("((127\\.[\\d.]+|::1|localhost)(,|$))+");
 
     private final Goal goal;
     private final Fleet fleet;
@@ -42,6 +45,7 @@ final class SettingPlanner {
                 refuseUnsupported(server);
                 planServerId(server, serverIds);
                 planReportHost(server);
+                planListening(server);
                 for (SettingRule rule : SettingRule.values()) {
                     if (server.settings().value(rule.variable()).isPresent()
                             && !GtidPlanner.RULES.contains(rule)
@@ -99,6 +103,25 @@ final class SettingPlanner {
         }
     }
 
+    /** A login over TCP has proved that the server listens on the network, but one through its socket has not. */
+    private void planListening(Server server) {
+        String addresses = server.value("bind_address");
+        if (goal.ssh().isPresent()
+                && LOOPBACK.matcher(addresses).matches()
+                && !LOOPBACK.matcher(server.key().host()).matches()) {
+            change(server, "bind_address", "*", /* isDynamic= */ false);
+        } else if (addresses.equals("*")
+                && (server.origins().containsKey("bind_address")
+                        || (server.origins().isEmpty() && goal.ssh().isPresent()))) {
+            plan.option(server, "bind_address", addresses);
+        }
+        if (server.value("skip_networking").equals("ON")) {
+            change(server, "skip_networking", "OFF", /* isDynamic= */ false);
+        } else if (server.origins().containsKey("skip_networking")) {
+            plan.option(server, "skip_networking", "OFF");
+        }
+    }
+
     private void planRule(Server server, SettingRule rule) {
         String variable = rule.variable();
         Optional<String> wrongValue = rule.wrongValue(server.settings(), server.version());
@@ -151,7 +174,7 @@ final class SettingPlanner {
             plan.run(server, "SET PERSIST " + name + " = " + value);
             return;
         }
-        plan.lack(server, Remedy.OPTION_FILE, text);
+        plan.lackOption(server, variable, text);
         String persisted = server.settings().persisted().get(ServerSettings.normalizeName(name));
         if (persisted != null && !persisted.equalsIgnoreCase(value)) {
             // A persisted value overrides the option file.
@@ -195,11 +218,13 @@ final class SettingPlanner {
         if (server.startsReadOnly().isEmpty() && !server.canPersist()) {
             plan.notes.add(server.key() + " does not tell whether its option file has read_only = ON.");
         } else if (!server.startsReadOnly().orElse(false)) {
-            plan.lack(
-                    server, server.canPersist() ? Remedy.STEPS : Remedy.OPTION_FILE, "read_only = ON after a restart");
+            String text = "read_only = ON after a restart";
             if (server.canPersist()) {
+                plan.lack(server, Remedy.STEPS, text);
                 // SET PERSIST would stop the writes of a primary.
                 plan.run(server, "SET PERSIST_ONLY read_only = ON");
+            } else {
+                plan.lackOption(server, "read_only", text);
             }
         }
         // A co-primary, or a server whose source was not named, may be the one to which applications write.

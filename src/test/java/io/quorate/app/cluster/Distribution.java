@@ -16,6 +16,9 @@ final class Distribution {
     /** Saves CPU time in short-lived nodes. {@code quorate.rehearsal=false} disables the failover warm-up. */
     static final String JAVA_OPTIONS = "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Dquorate.rehearsal=false";
 
+    /** Short-lived programs need no start-up cache, which takes more time to build than it saves. */
+    static final String NO_CACHE = "QUORATE_CACHE=/proc/none";
+
     private Distribution() {}
 
     static Path tarball() {

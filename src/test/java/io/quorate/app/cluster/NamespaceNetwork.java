@@ -32,11 +32,12 @@ public final class NamespaceNetwork implements Network {
     private final String namePrefix = "q" + ProcessHandle.current().pid();
     private final String subnet = subnet();
     private final List<NodeHost> nodeHosts;
-    private final int[] addressChangeCounts = new int[ADDRESS_STEP];
+    private final int[] addressChangeCounts;
     private final Set<Integer> nodesWithRules = new HashSet<>();
     private final Thread shutdownHook = new Thread(this::remove, "remove-namespaces");
 
     private NamespaceNetwork(int size) {
+        this.addressChangeCounts = new int[size + 1];
         this.nodeHosts = IntStream.rangeClosed(1, size)
                 .mapToObj(i -> new NodeHost(
                         peerAddressOf(i), clientAddressOf(i), List.of("ip", "netns", "exec", namespace(i))))

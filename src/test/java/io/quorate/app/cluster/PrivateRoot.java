@@ -60,6 +60,18 @@ final class PrivateRoot implements AutoCloseable {
         return command;
     }
 
+    /** Builds a command line that runs a script beside the private root, with the root's folder as its first argument. */
+    List<String> scriptOnRoot(String script) {
+        return List.of(
+                "nsenter",
+                "--mount",
+                "--target",
+                Long.toString(namespaceProcess.pid()),
+                "bash",
+                Path.of(script).toAbsolutePath().toString(),
+                baseFolder + "/root");
+    }
+
     /** Runs a script that must succeed, and returns its output. */
     String run(String user, String script) {
         return Commands.run(command(user, "bash", "-ec", script).toArray(String[]::new))

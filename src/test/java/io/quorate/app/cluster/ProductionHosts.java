@@ -3,18 +3,14 @@ package io.quorate.app.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.base.text.ShellWord;
-import io.quorate.demo.sandbox.SandboxHost;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
-import io.quorate.demo.sandbox.ServerSpec;
-import io.quorate.demo.sandbox.TestServers;
-import java.io.BufferedReader;
+import io.quorate.demo.sandbox.SystemdServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,16 +19,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
 
 /**
- * The hosts of docs/deployment.md, each with its own network namespace and {@link PrivateRoot}, and a workstation.
- * On the workstation, {@code ssh} and {@code scp} enter the other host's root; only MariaDB's hosts run an sshd, for the copy hook.
- * There is no systemd: {@code systemctl} leaves a request that this class then carries out.
+ * The hosts of docs/deployment.md, and a workstation from which root can log in to each with SSH. Each host is a
+ * {@link SystemdHost} in a network namespace of its own.
  */
 final class ProductionHosts implements AutoCloseable {
 
@@ -40,26 +35,30 @@ final class ProductionHosts implements AutoCloseable {
     static final List<String> SERVERS = List.of("db1", "db2", "db3");
     static final String PROXY = "lb1";
 
+    /** These names resolve from the start, and {@link #addServer} gives them a host. */
+    static final List<String> SPARE_SERVERS = List.of("db4", "db5", "db6", "db7");
+
     /** The proxy's host also runs Alertmanager, and has this name for a node that is added later. */
     static final String SPARE_NODE = "node4";
 
+    private static final String WORKSTATION = "workstation";
     private static final String DOMAIN = ".example.com";
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(4);
 
-    /** Short-lived programs need no start-up cache, which takes more time to build than it saves here. */
-    private static final String NO_CACHE = "QUORATE_CACHE=/proc/none";
-
-    private record Host(String address, List<String> networkPrefix, PrivateRoot root) {}
+    /** What exists once the hosts have started. */
+    private record Site(ServerDistribution distribution, ServerPackages packages, PrivateRoot workstation) {}
 
     private final Path folder;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private final Map<String, NodeHost> networks = new LinkedHashMap<>();
+    private final Map<String, SystemdHost> hosts = new LinkedHashMap<>();
     private final Map<String, SandboxServer> servers = new LinkedHashMap<>();
-    private final Map<String, Process> services = new LinkedHashMap<>();
+    private @Nullable Site site;
 
     private final Map<String, SmallDisk> disks = new LinkedHashMap<>();
     private int diskMegabytes;
 
+    /** @param folder receives each host's journal at the end */
     ProductionHosts(Path folder) {
         this.folder = folder;
     }
@@ -75,84 +74,79 @@ final class ProductionHosts implements AutoCloseable {
 
     /** Starts stock servers and Alertmanager, and installs the package on the nodes and the workstation. */
     void start(ServerDistribution distribution) throws IOException {
-        List<String> names =
-                Stream.of(NODES, SERVERS, List.of(PROXY)).flatMap(List::stream).toList();
-        if (diskMegabytes > 0) {
-            // A private root sees only earlier mounts.
-            SERVERS.forEach(name -> disks.put(name, closeLater(SmallDisk.mountFreezable(diskMegabytes))));
-        }
-        NamespaceNetwork network = closeLater(NamespaceNetwork.open(names.size()));
-        for (String name : names) {
-            NodeHost host = network.nodeHosts().get(hosts.size());
-            hosts.put(name, new Host(host.clientAddress(), host.commandPrefix(), closeLater(new PrivateRoot())));
-        }
-        hosts.put("alerts", host(PROXY));
-        hosts.put(SPARE_NODE, host(PROXY));
-        hosts.put("workstation", new Host(network.hostAddress(), List.of(), closeLater(new PrivateRoot())));
-
-        StringBuilder hostsFile = new StringBuilder("127.0.0.1 localhost " + Commands.run("hostname"));
-        hosts.forEach((name, host) -> hostsFile.append(host.address() + " " + name + DOMAIN + "\n"));
-        Path sharedHostsFile = Files.writeString(folder.resolve("hosts"), hostsFile);
-        for (Host host : hosts.values()) {
-            Files.writeString(host.root().file("/etc/hosts"), hostsFile);
-            writeScript(host, "systemctl", "echo \"$*\" >>/tmp/systemctl");
-        }
-        writeRemoteCommands();
-
+        startWorkstation(distribution);
         for (String name : SERVERS) {
-            host(name).root().run("root", "mkdir -p /etc/mysql/conf.d");
-            List<String> prefix = new ArrayList<>(host(name).networkPrefix());
-            prefix.addAll(List.of("unshare", "--mount", "--uts", "sh", "-c"));
-            prefix.add("mount --bind \"$0\" /etc/hosts && hostname " + name + " && exec \"$@\"");
-            prefix.add(sharedHostsFile.toString());
-            ServerSpec spec = ServerSpec.stock(distribution).with("port=3306", "bind-address=0.0.0.0");
-            SandboxHost host = new SandboxHost(host(name).address(), prefix);
-            servers.put(name, closeLater(TestServers.sandbox(distribution).start(spec, host)));
-            if (diskMegabytes > 0) {
-                disk(name).moveDataOf(server(name));
-            }
-            if (distribution.isMariaDb()) {
-                startSshServer(name);
-            }
+            addServer(name);
         }
-        for (String name :
-                Stream.concat(NODES.stream(), Stream.of("workstation")).toList()) {
-            installPackage(name);
+        for (String name : NODES) {
+            startHost(name, List.of()).installPackage();
         }
-        host(PROXY).root().run("root", "install -d -o haproxy -g haproxy /run/haproxy");
-        Files.writeString(file(PROXY, "/tmp/alerts.yml"), "route: {receiver: none}\nreceivers: [{name: none}]\n");
-        startService(
-                PROXY,
-                "alertmanager",
-                "root",
-                "exec prometheus-alertmanager --config.file=/tmp/alerts.yml --storage.path=/tmp/alerts"
-                        + " --cluster.listen-address=");
+        startHost(PROXY, List.of()).run("""
+                printf 'route: {receiver: none}\\nreceivers: [{name: none}]\\n' >/tmp/alerts.yml
+                systemd-run prometheus-alertmanager --config.file=/tmp/alerts.yml --storage.path=/tmp/alerts --cluster.listen-address=
+                """);
     }
 
-    /** Also lets the host's own programs reach, stop and start its MariaDB server. */
-    private void startSshServer(String name) throws IOException {
-        PrivateRoot root = host(name).root();
-        root.shareDirectory(Objects.requireNonNull(server(name).dataFolder().getParent()), "root");
+    /** Creates the network and the workstation, but no other host. */
+    void startWorkstation(ServerDistribution distribution) throws IOException {
+        NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
+        List.of("systemd-nspawn", "sshd", "ssh").forEach(Distribution::assumeInstalled);
+        List<String> names = Stream.of(NODES, SERVERS, List.of(PROXY), SPARE_SERVERS)
+                .flatMap(List::stream)
+                .toList();
+        NamespaceNetwork network = closeLater(NamespaceNetwork.open(names.size()));
+        names.forEach(name -> networks.put(name, network.nodeHosts().get(names.indexOf(name))));
+
+        site = new Site(distribution, ServerPackages.of(distribution, folder), closeLater(new PrivateRoot()));
+        StringBuilder hostsFile = new StringBuilder("127.0.0.1 localhost " + Commands.run("hostname"));
+        names.forEach(name -> hostsFile.append(address(name) + " " + name + DOMAIN + " " + name + "\n"));
+        hostsFile.append(address(PROXY) + " alerts" + DOMAIN + " " + SPARE_NODE + DOMAIN + "\n");
+        hostsFile.append(network.hostAddress() + " " + WORKSTATION + DOMAIN + "\n");
+        Files.writeString(file(WORKSTATION, "/etc/hosts"), hostsFile);
+        Files.copy(Distribution.debianPackage(), file(WORKSTATION, "/tmp/quorate.deb"));
+        site.workstation()
+                .run(
+                        "root",
+                        "dpkg --no-triggers --install /tmp/quorate.deb; rm -rf /root/.ssh; mkdir /root/.ssh;"
+                                + " ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519");
+    }
+
+    /** Starts a server as it is after the installation of its package. */
+    SandboxServer addServer(String name) throws IOException {
+        List<String> options = new ArrayList<>(site().packages().hostOptions());
         if (diskMegabytes > 0) {
-            root.shareDirectory(disk(name).folder(), "root");
+            disks.put(name, closeLater(SmallDisk.mountFreezable(diskMegabytes)));
+            options.add("--bind=" + Files.createDirectory(disk(name).folder().resolve("data")) + ":/var/lib/mysql");
         }
-        Files.writeString(file(name, "/etc/mysql/conf.d/client.cnf"), "[client]\nhost=127.0.0.1\n");
-        writeScript(
-                host(name),
-                "systemctl",
-                "echo \"$*\" >>/tmp/systemctl; while [[ $2 == mariadb && -e /tmp/systemctl ]]; do sleep 0.05; done");
-        root.run(
-                "root",
-                "rm -rf /etc/ssh/ssh_host_* ~/.ssh; mkdir /run/sshd;"
-                        + " ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key");
-        startService(name, "sshd", "root", "exec /usr/sbin/sshd -D -e");
+        SystemdHost host = startHost(name, options);
+        host.run(site().packages().installScript());
+        servers.put(name, new SystemdServer(site().distribution(), address(name), host.systemd(), host::run));
+        return server(name);
+    }
+
+    private SystemdHost startHost(String name, List<String> options) throws IOException {
+        SystemdHost host = closeLater(new SystemdHost(name, network(name).commandPrefix(), options));
+        hosts.put(name, host);
+        Files.writeString(host.file("/etc/hosts"), read(file(WORKSTATION, "/etc/hosts")));
+        // With PAM, each login would also start a service manager for the user.
+        String hostKey = host.run("""
+                mkdir -p /root/.ssh; echo '%s' >/root/.ssh/authorized_keys
+                printf 'UsePAM no\\nPasswordAuthentication no\\n' >/etc/ssh/sshd_config.d/test.conf
+                ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+                systemctl start ssh
+                cat /etc/ssh/ssh_host_ed25519_key.pub
+                """.formatted(
+                        read(file(WORKSTATION, "/root/.ssh/id_ed25519.pub")).strip()));
+        Files.writeString(
+                file(WORKSTATION, "/root/.ssh/known_hosts"),
+                name + DOMAIN + (name.equals(PROXY) ? "," + SPARE_NODE + DOMAIN : "") + " " + hostKey + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        return host;
     }
 
     void installPackage(String name) throws IOException {
-        Files.copy(Distribution.debianPackage(), file(name, "/tmp/quorate.deb"));
-        host(name)
-                .root()
-                .run("root", "dpkg --no-triggers --install /tmp/quorate.deb; rm -f /tmp/quorate.deb /tmp/systemctl");
+        host(name).installPackage();
     }
 
     SandboxServer server(String name) {
@@ -160,11 +154,13 @@ final class ProductionHosts implements AutoCloseable {
     }
 
     String address(String name) {
-        return host(name).address();
+        return network(name).clientAddress();
     }
 
     Path file(String name, String path) {
-        return host(name).root().file(path);
+        return name.equals(WORKSTATION)
+                ? site().workstation().file(path)
+                : host(name).file(path);
     }
 
     /**
@@ -172,10 +168,10 @@ final class ProductionHosts implements AutoCloseable {
      * agrees to every question.
      */
     Commands.Outcome type(String script) throws IOException, InterruptedException {
-        Files.writeString(file("workstation", "/tmp/typed"), script);
+        Files.writeString(file(WORKSTATION, "/tmp/typed"), script);
         Path log = folder.resolve("terminal.log");
         Process terminal = new ProcessBuilder(
-                        command("workstation", "root", "cd /tmp && exec script -qefc 'bash -e /tmp/typed' /dev/null"))
+                        command(WORKSTATION, "cd /tmp && exec script -qefc 'bash -e /tmp/typed' /dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
@@ -197,172 +193,69 @@ final class ProductionHosts implements AutoCloseable {
         } finally {
             kill(terminal);
         }
-        runServiceRequests();
         return new Commands.Outcome(terminal.exitValue(), read(log).replace("\r", ""));
     }
 
     /** Runs a script as root on a host, and in that host's network. */
     Commands.Outcome runOn(String name, String script) {
-        return Commands.runUnchecked(command(name, "root", script));
+        return Commands.runUnchecked(command(name, script));
     }
 
-    /** Runs a command that rebuilds the server, and meanwhile stands in for the server's supervisor. */
-    Commands.Outcome runRebuild(String server, String script) throws IOException, InterruptedException {
-        CompletableFuture<Commands.Outcome> outcome = CompletableFuture.supplyAsync(() -> runOn("workstation", script));
-        while (!outcome.isDone()) {
-            Thread.sleep(200);
-            if (server(server).distribution().isMariaDb()) {
-                runServiceRequests();
-            } else if (!server(server).isRunning()) {
-                server(server).start();
-            }
-        }
-        return outcome.join();
-    }
-
-    /** The end of each service's log. */
+    /** The end of each host's journal. */
     String logs() {
-        return services.keySet().stream()
-                .map(service -> {
-                    String log = read(folder.resolve(service + ".log"));
-                    return "--- " + service + "\n" + log.substring(Math.max(0, log.length() - 5000));
+        return hosts.entrySet().stream()
+                .map(host -> {
+                    String log = host.getValue().journal();
+                    int length = servers.containsKey(host.getKey()) ? 1000 : 5000;
+                    return "--- " + host.getKey() + "\n" + log.substring(Math.max(0, log.length() - length));
                 })
                 .collect(Collectors.joining("\n"));
     }
 
-    private void writeRemoteCommands() throws IOException {
-        StringBuilder ssh = new StringBuilder("target=$1; shift; case $target in\n");
-        StringBuilder scp = new StringBuilder("target=${!#}; case ${target%%:*} in\n");
-        hosts.forEach((name, host) -> {
-            String enter =
-                    host.root().command("root").stream().map(ShellWord::of).collect(Collectors.joining(" "));
-            ssh.append("root@" + name + DOMAIN + ") exec " + enter + " bash -c \"$*\" ;;\n");
-            scp.append("root@" + name + DOMAIN + ") exec cp \"${@:1:$#-1}\" "
-                    + host.root().file("") + "\"${target#*:}\" ;;\n");
-        });
-        writeScript(host("workstation"), "ssh", ssh + "esac; exit 255");
-        writeScript(host("workstation"), "scp", scp + "esac; exit 255");
-    }
-
-    private static void writeScript(Host host, String name, String text) throws IOException {
-        Path script = host.root().file("/usr/bin/" + name);
-        Files.deleteIfExists(script);
-        Files.writeString(script, "#!/bin/bash\n" + text + "\n");
-        assertThat(script.toFile().setExecutable(true, false)).isTrue();
-    }
-
-    private void runServiceRequests() throws IOException {
-        for (String name : hosts.keySet()) {
-            Path requests = file(name, "/tmp/systemctl");
-            List<String> lines = Files.exists(requests) ? Files.readAllLines(requests) : List.of();
-            for (String request : lines) {
-                switch (request) {
-                    case "restart mysql" -> restartServer(name);
-                    case "stop mariadb" -> server(name).stop();
-                    case "start mariadb" -> server(name).start();
-                    case "restart haproxy" -> startProxy();
-                    case "enable --now quorate", "restart quorate" -> startNode(name);
-                    default -> throw new AssertionError("unexpected on " + name + ": systemctl " + request);
-                }
-            }
-            if (!lines.isEmpty()) {
-                Files.delete(requests);
-            }
-        }
-    }
-
-    private void restartServer(String name) throws IOException {
-        SandboxServer server = server(name);
-        Files.copy(
-                file(name, "/etc/mysql/conf.d/quorate.cnf"),
-                server.optionFolder().resolve("quorate.cnf"),
-                StandardCopyOption.REPLACE_EXISTING);
-        server.stop();
-        server.start();
-    }
-
     /** Starts the server, node or proxy of that host, unless it is running. A paused server resumes. */
-    void boot(String name) throws IOException {
-        if (SERVERS.contains(name)) {
-            if (server(name).isRunning()) {
-                server(name).resume();
-            } else {
-                server(name).start();
-            }
-        } else if (!service(name).isAlive()) {
-            if (name.equals(PROXY)) {
-                startProxy();
-            } else {
-                startNode(name);
-            }
+    void boot(String name) {
+        if (!servers.containsKey(name)) {
+            host(name).run("systemctl start " + service(name));
+        } else if (server(name).isRunning()) {
+            server(name).resume();
+        } else {
+            server(name).start();
         }
     }
 
     /** Sends SIGKILL to the server, node or proxy of that host. */
     void crash(String name) {
-        if (SERVERS.contains(name)) {
-            server(name).kill();
-        } else {
-            kill(service(name));
-        }
+        host(name).crash(service(name));
     }
 
     void shutDown(String name) {
-        if (SERVERS.contains(name)) {
-            server(name).stop();
-        } else {
-            terminate(service(name));
+        host(name).run("systemctl stop " + service(name));
+    }
+
+    private String service(String name) {
+        if (servers.containsKey(name)) {
+            return site().distribution().isMariaDb() ? "mariadb" : "mysql";
         }
+        return name.equals(PROXY) ? "haproxy" : "quorate";
     }
 
-    private Process service(String name) {
-        return Objects.requireNonNull(services.get(name + (name.equals(PROXY) ? "-haproxy" : "-quorate")), name);
+    private List<String> command(String name, String script) {
+        return name.equals(WORKSTATION)
+                ? site().workstation()
+                        .command("root", Distribution.NO_CACHE, Distribution.JAVA_OPTIONS, "bash", "-c", script)
+                : host(name).command(script);
     }
 
-    private static void terminate(Process process) {
-        process.destroy();
-        process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    private Site site() {
+        return Objects.requireNonNull(site, "the hosts have not started");
     }
 
-    private void startProxy() throws IOException {
-        startService(PROXY, "haproxy", "root", "exec haproxy -W -db -f /etc/haproxy/haproxy.cfg");
+    private SystemdHost host(String name) {
+        return Objects.requireNonNull(hosts.get(name.equals(SPARE_NODE) ? PROXY : name), name);
     }
 
-    private void startNode(String name) throws IOException {
-        Properties unit = new Properties();
-        try (BufferedReader reader = Files.newBufferedReader(file(name, "/lib/systemd/system/quorate.service"))) {
-            unit.load(reader);
-        }
-        startService(
-                name,
-                "quorate",
-                unit.getProperty("User"),
-                "cd " + unit.getProperty("WorkingDirectory") + " && exec " + unit.getProperty("ExecStart"));
-    }
-
-    private void startService(String name, String service, String user, String script) throws IOException {
-        String id = name + "-" + service;
-        Process earlier = services.get(id);
-        if (earlier != null) {
-            terminate(earlier);
-        }
-        services.put(
-                id,
-                new ProcessBuilder(command(name, user, script))
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                                folder.resolve(id + ".log").toFile()))
-                        .start());
-    }
-
-    private List<String> command(String name, String user, String script) {
-        List<String> command = new ArrayList<>(host(name).networkPrefix());
-        command.addAll(host(name).root().command(user, NO_CACHE, Distribution.JAVA_OPTIONS, "bash", "-c", script));
-        return command;
-    }
-
-    private Host host(String name) {
-        return Objects.requireNonNull(hosts.get(name), name);
+    private NodeHost network(String name) {
+        return Objects.requireNonNull(networks.get(name.equals(SPARE_NODE) ? PROXY : name), name);
     }
 
     private static String read(Path file) {
@@ -386,11 +279,15 @@ final class ProductionHosts implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        services.values().forEach(ProductionHosts::kill);
-        // A primary whose commits wait for semi-sync would not shut down.
-        servers.values().forEach(SandboxServer::kill);
-        for (AutoCloseable resource : resources) {
-            resource.close();
+        try {
+            for (Map.Entry<String, SystemdHost> host : hosts.entrySet()) {
+                Files.writeString(
+                        folder.resolve(host.getKey() + ".log"), host.getValue().journal());
+            }
+        } finally {
+            for (AutoCloseable resource : resources) {
+                resource.close();
+            }
         }
     }
 }

@@ -36,15 +36,12 @@ record ProductionPage(ProductionHosts hosts) {
                 eventually(() -> run(script, 0));
             } else {
                 run(script, 0);
-                if (statement.contains("enable --now quorate")) {
-                    awaitNodes(ProductionHosts.NODES);
-                }
             }
         }
         eventually(() -> client("status"));
     }
 
-    /** A person needs longer to type the next command than the nodes need to start. */
+    /** Waits until the nodes have caught up with a leader. */
     void awaitNodes(List<String> nodes) {
         for (String node : nodes) {
             eventually(() -> run(
@@ -57,8 +54,13 @@ record ProductionPage(ProductionHosts hosts) {
         return run(LOGIN + "quorate-client " + arguments, 0);
     }
 
-    Commands.Outcome rebuild(String server, String command) throws IOException, InterruptedException {
-        return hosts.runRebuild(server, "cd /tmp && " + LOGIN + command);
+    Commands.Outcome rebuild(String server, String command) {
+        Commands.Outcome outcome = hosts.runOn("workstation", "cd /tmp && " + LOGIN + command);
+        return outcome.status() == 0
+                ? outcome
+                : new Commands.Outcome(
+                        outcome.status(),
+                        outcome.output() + "\n" + hosts.server(server).logTail());
     }
 
     String run(String script, int expectedStatus) throws IOException, InterruptedException {
@@ -74,6 +76,12 @@ record ProductionPage(ProductionHosts hosts) {
         List<String> skipped = distribution.isMariaDb() ? List.of() : statements(page.section(MARIADB_SECTION));
         return statements(page).stream()
                 .filter(statement -> !skipped.contains(statement))
+                // The page's table tells the reader to replace these names.
+                .map(statement -> distribution.isMariaDb()
+                        ? statement
+                                .replace("mysql.conf.d", "mariadb.conf.d")
+                                .replace("restart mysql", "restart mariadb")
+                        : statement)
                 .toList();
     }
 

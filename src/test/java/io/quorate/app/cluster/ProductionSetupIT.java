@@ -116,6 +116,7 @@ class ProductionSetupIT {
     }
 
     private void failOverAndRejoin() throws Exception {
+        hosts.server("db1").execute("CREATE USER shop IDENTIFIED BY 'shop'", "GRANT CREATE ON *.* TO shop");
         writeThroughProxy("CREATE DATABASE before_failover");
         hosts.server("db1").kill();
         eventually(() -> assertThat(writableServers()).hasSize(1));
@@ -229,7 +230,7 @@ class ProductionSetupIT {
 
     private void writeThroughProxy(String sql) {
         String url = "jdbc:mysql://" + hosts.address(ProductionHosts.PROXY) + ":3306/?socketTimeout=30000";
-        try (Connection connection = DriverManager.getConnection(url, "root", "");
+        try (Connection connection = DriverManager.getConnection(url, "shop", "shop");
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         } catch (SQLException e) {

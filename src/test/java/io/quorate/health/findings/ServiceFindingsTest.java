@@ -166,4 +166,15 @@ class ServiceFindingsTest {
 
         assertThat(codes()).containsExactly("token_expiring");
     }
+
+    @Test
+    void eachFailedReloadIsAFindingAndDifferingSettingsAreOne() {
+        setNodes(
+                node("n1", true, Code.SETTINGS_DIFFER),
+                node("n2", true, Code.RELOAD_FAILED, Code.SETTINGS_DIFFER),
+                node("n3", true, Code.RELOAD_FAILED));
+
+        assertThat(codes()).containsExactlyInAnyOrder("reload_failed", "reload_failed", "settings_differ");
+        assertThat(report().severity()).isEqualTo(FindingSeverity.WARNING);
+    }
 }

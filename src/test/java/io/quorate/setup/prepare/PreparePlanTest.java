@@ -29,15 +29,19 @@ class PreparePlanTest {
         Map<String, String> values =
                 new HashMap<>(Map.of("server_id", "" + number, "read_only", source == 0 ? "OFF" : "ON"));
         Map<String, String> persisted = new HashMap<>();
+        Map<String, String> origins = new HashMap<>();
         for (String variable : variables) {
             String[] parts = variable.split("=", 2);
-            (parts[0].startsWith("persisted.") ? persisted : values).put(parts[0].replace("persisted.", ""), parts[1]);
+            Map.of("persisted", persisted, "origin", origins)
+                    .getOrDefault(parts[0].split("\\.", 2)[0], values)
+                    .put(parts[0].replaceFirst(".*\\.", ""), parts[1]);
         }
         return new Server(
                 key(number),
                 probe(number, source, values.getOrDefault("probe", "")),
                 ServerVersion.parse(version, ""),
                 new ServerSettings(values, persisted),
+                origins,
                 true,
                 Optional.of(true),
                 source == 0 ? List.of() : List.of(new Server.Channel("", key(source), 0, "", true, true, true)),
@@ -63,6 +67,7 @@ class PreparePlanTest {
                 server.probe(),
                 server.version(),
                 server.settings(),
+                server.origins(),
                 true,
                 server.startsReadOnly(),
                 server.channels(),
@@ -95,7 +100,8 @@ class PreparePlanTest {
                         Goal.Gtids.REPORT,
                         false,
                         appliesInParallel,
-                        Optional.empty()),
+                        Optional.empty(),
+                        Optional.of(new Goal.Ssh("root", Optional.empty()))),
                 new Fleet(List.of(servers)));
     }
 
@@ -148,6 +154,7 @@ class PreparePlanTest {
                 Goal.Gtids.REPORT,
                 true,
                 false,
+                Optional.empty(),
                 Optional.empty());
 
         assertThat(steps(PreparationPlan.of(goal, fleet), "SET"))
@@ -312,5 +319,46 @@ class PreparePlanTest {
                         "slave_parallel_workers", "8",
                         "slave_parallel_type", "LOGICAL_CLOCK",
                         "slave_preserve_commit_order", "ON"));
+    }
+
+    @Test
+    void opensAServerThatListensOnlyLocallyAndNamesTheFileThatOverridesOurs() {
+        String debian = "/etc/mysql/mariadb.conf.d/50-server.cnf";
+        PreparationPlan plan = plan(
+                server(
+                        1,
+                        "8.4.2",
+                        0,
+                        1,
+                        "bind_address=127.0.0.1,::1",
+                        "origin.bind_address=" + debian,
+                        "origin.read_only=/etc/mysql/conf.d/quorate.cnf"),
+                server(2, "8.4.2", 1, 0, "bind_address=*", "origin.bind_address=/etc/my.cnf.d/zz-quorate.cnf"),
+                server(
+                        3,
+                        "8.4.2",
+                        1,
+                        0,
+                        "bind_address=10.0.0.3",
+                        "skip_networking=ON",
+                        "origin.skip_networking=/etc/my.cnf"));
+
+        assertThat(plan.options.get(key(1))).containsEntry("bind_address", "*");
+        assertThat(plan.options.get(key(2)))
+                .as("a later file replaces the earlier one")
+                .containsEntry("bind_address", "*");
+        assertThat(plan.options.get(key(3)))
+                .containsEntry("skip_networking", "OFF")
+                .doesNotContainKey("bind_address");
+        assertThat(plan.overrides)
+                .isEqualTo(Map.of(
+                        key(1),
+                        Map.of(debian, List.of("bind_address")),
+                        key(3),
+                        Map.of("/etc/my.cnf", List.of("skip_networking"))));
+        assertThat(plan.withoutOptionFile).containsExactly(key(3));
+        assertThat(OptionFiles.adviceOn(debian, List.of("bind_address")))
+                .contains("/etc/mysql/mariadb.conf.d/zz-quorate.cnf");
+        assertThat(OptionFiles.adviceOn("/etc/my.cnf", List.of("server_id"))).doesNotContain("zz-quorate.cnf");
     }
 }

@@ -268,7 +268,7 @@ public final class ConnectionFactory {
                 trust,
                 settings.bindAddress());
         Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
-        ServerConnection connection = nameService instanceof InMemoryNetwork
+        ServerConnection connection = nameService instanceof InMemoryNetwork || nameService instanceof LocalSockets
                 ? logIn(attempt, transport, encrypted)
                 : logins.open(
                         target,
@@ -302,6 +302,10 @@ public final class ConnectionFactory {
     }
 
     private TransportSocketFactory.Sockets sockets(InstanceKey key, SocketTransport transport) {
+        if (nameService instanceof LocalSockets local) {
+            return new TransportSocketFactory.Sockets(
+                    () -> transport.connectLocally(local.socketOf(key)), transport::encrypt);
+        }
         return new TransportSocketFactory.Sockets(
                 nameService instanceof InMemoryNetwork network ? () -> network.connect(key) : transport::rawSocket,
                 transport::encrypt);

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class SocketTransport {
     private final Optional<InetAddress> bindAddress;
 
     private @Nullable TimedSocket socket;
+    private @Nullable UnixSocket localSocket;
     private boolean isAborted;
 
     /** @param addresses the host's resolved addresses, tried in this order */
@@ -75,6 +77,16 @@ final class SocketTransport {
         return newSocket;
     }
 
+    /** Connects to a Unix socket instead of the addresses. */
+    synchronized Socket connectLocally(Path path) throws IOException {
+        localSocket = new UnixSocket(path, connectTimeoutMillis);
+        return localSocket;
+    }
+
+    private synchronized Socket plainSocket() throws SocketException {
+        return localSocket != null ? localSocket : rawSocket();
+    }
+
     private synchronized void setSocket(TimedSocket newSocket) throws IOException {
         if (socket != null) {
             socket.close();
@@ -89,7 +101,8 @@ final class SocketTransport {
     /** Starts TLS on the open connection, once the server has agreed to encrypt. */
     Socket encrypt() throws IOException {
         Trust tls = trust.orElseThrow(() -> new SocketException("TLS was not requested"));
-        SSLSocket tlsSocket = (SSLSocket) tls.context().getSocketFactory().createSocket(rawSocket(), host, port, true);
+        SSLSocket tlsSocket =
+                (SSLSocket) tls.context().getSocketFactory().createSocket(plainSocket(), host, port, true);
         SSLParameters parameters = tlsSocket.getSSLParameters();
         if (tls.verifiesHostname()) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -144,9 +157,10 @@ final class SocketTransport {
     /** Closes the TCP connection at once, even while another thread waits on it. */
     synchronized void abort() {
         isAborted = true;
-        if (socket != null) {
+        Socket open = localSocket != null ? localSocket : socket;
+        if (open != null) {
             try {
-                socket.close();
+                open.close();
             } catch (IOException e) {
                 // The file descriptor is released even if closing fails.
                 return;

@@ -156,7 +156,7 @@ public final class SqlErrors {
     /** Uses the root cause, because the driver's own messages are several lines of generic advice. */
     private static String message(InstanceKey key, Kind kind, Exception error, int errorNumber) {
         if (errorNumber != 0) {
-            return "%s answered with error %d: %s".formatted(key, errorNumber, firstLine(error));
+            return "%s answered with error %d: %s".formatted(key, errorNumber, serverText(error));
         }
         Throwable rootCause = rootCause(error);
         return switch (kind) {
@@ -181,6 +181,11 @@ public final class SqlErrors {
     /** Whether the failure has an I/O cause, as opposed to an error raised by the driver itself. */
     public static boolean isNetworkError(Exception error) {
         return findCause(error, IOException.class).isPresent();
+    }
+
+    /** The server's own words. The driver quotes an error that replaces the greeting, behind the name of its SQL state. */
+    public static String serverText(Exception error) {
+        return firstLine(error).replaceFirst("^[^\"]*message from server: \"(.*)\"$", "$1");
     }
 
     private static String firstLine(Throwable error) {

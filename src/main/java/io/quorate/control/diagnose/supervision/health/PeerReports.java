@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Exchanges health reports between Raft nodes: each node asks the others. A reply proves that messages travel in both
@@ -43,18 +45,25 @@ public final class PeerReports implements MemberReports {
     private static final ObjectMapper CBOR = new CBORMapper();
 
     private final PeerChannel channel;
+    private final Supplier<Map<String, String>> ownSettings;
+    private final Map<String, Map<String, String>> latestSettings = new ConcurrentHashMap<>();
     private final Map<String, Report> latestReports = new ConcurrentHashMap<>();
     private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
     private volatile List<HealthProblem> ownProblems = List.of();
     private long ticks;
 
-    private PeerReports(PeerChannel channel) {
+    private PeerReports(PeerChannel channel, Supplier<Map<String, String>> ownSettings) {
+        this.ownSettings = ownSettings;
         this.channel = channel;
     }
 
-    /** Starts answering the other nodes. */
-    public static PeerReports serve(PeerChannel channel) {
-        PeerReports reports = new PeerReports(channel);
+    /**
+     * Starts answering the other nodes.
+     *
+     * @param ownSettings checksums of this node's settings, which the other nodes compare with theirs
+     */
+    public static PeerReports serve(PeerChannel channel, Supplier<Map<String, String>> ownSettings) {
+        PeerReports reports = new PeerReports(channel, ownSettings);
         channel.registerHandler(TOPIC, request -> CompletableFuture.completedFuture(reports.encode()));
         return reports;
     }
@@ -64,6 +73,7 @@ public final class PeerReports implements MemberReports {
         ownProblems = problems;
         List<String> ids = otherMembers.stream().map(MemberStatus::id).toList();
         latestReports.keySet().retainAll(ids);
+        latestSettings.keySet().retainAll(ids);
         boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
         for (MemberStatus other : otherMembers) {
             if (isDue || (other.active() && wasUnreachableOrUnavailable(of(other)))) {
@@ -77,6 +87,11 @@ public final class PeerReports implements MemberReports {
         return latestReports.getOrDefault(other.id(), Report.NONE);
     }
 
+    /** The checksums in each node's latest reply. A node that does not reply, or runs an older version, has none. */
+    public Map<String, Map<String, String>> settingsOfOthers() {
+        return Map.copyOf(latestSettings);
+    }
+
     private static boolean wasUnreachableOrUnavailable(Report report) {
         return !report.isReachable()
                 || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
@@ -87,11 +102,14 @@ public final class PeerReports implements MemberReports {
             return;
         }
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
-                .thenApply(PeerReports::decode)
+                .thenApply(reply -> decode(node, reply))
                 .exceptionallyCompose(failure -> channel.ask(node, LEGACY_TOPIC, new byte[0], TIMEOUT)
                         .thenApply(reply -> new Report(true, Optional.empty())))
                 .whenComplete((report, failure) -> {
                     latestReports.put(node, failure == null ? report : Report.NONE);
+                    if (failure != null || report.problems().isEmpty()) {
+                        latestSettings.remove(node);
+                    }
                     nodesAwaitingReply.remove(node);
                 });
     }
@@ -100,6 +118,7 @@ public final class PeerReports implements MemberReports {
         ObjectNode reply = CBOR.createObjectNode();
         ObjectNode problems = reply.putObject("problems");
         ownProblems.forEach(problem -> problems.put(problem.code().apiName(), problem.message()));
+        ownSettings.get().forEach(reply.putObject("settings")::put);
         try {
             return CBOR.writeValueAsBytes(reply);
         } catch (IOException e) {
@@ -107,13 +126,18 @@ public final class PeerReports implements MemberReports {
         }
     }
 
-    private static Report decode(byte[] bytes) {
+    private Report decode(String node, byte[] bytes) {
         JsonNode reply;
         try {
             reply = CBOR.readTree(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        latestSettings.put(
+                node,
+                reply.path("settings").properties().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, setting -> setting.getValue().asText())));
         List<HealthProblem> problems = new ArrayList<>();
         for (Map.Entry<String, JsonNode> problem : reply.path("problems").properties()) {
             HealthProblem.Code.fromApiName(problem.getKey())

@@ -79,14 +79,16 @@ class HealthChecksTest {
     void nodesExchangeHealthProblemsAndFallBackToTheLegacyTopicForAnOlderRelease() {
         Map<String, PeerChannel.Handler> handlers = new HashMap<>();
         MemberStatus otherMember = FakeNodeCluster.ofThree().status().members().get(1);
-        PeerReports reports = PeerReports.serve(new Loopback(handlers));
+        PeerReports reports = PeerReports.serve(new Loopback(handlers), () -> Map.of("ObserveOnly", "1f"));
         reports.exchange(List.of(HUNG_ATTEMPT_PROBLEM), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember).problems()).contains(List.of(HUNG_ATTEMPT_PROBLEM));
+        assertThat(reports.settingsOfOthers()).isEqualTo(Map.of(otherMember.id(), Map.of("ObserveOnly", "1f")));
 
         handlers.clear();
         handlers.put(PeerReports.LEGACY_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
         reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
+        assertThat(reports.settingsOfOthers()).isEmpty();
 
         handlers.clear();
         reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);

@@ -84,7 +84,7 @@ class ReadinessAssumptionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             persisted=read_only:OFF                                          | 1 | 1
             persisted=read_only:OFF persisted=super_read_only:ON             | 0 | 1
-            persisted=read_only:ON                                           | 0 | 1
+            persisted=read_only:ON                                           | 0 | 0
             persisted=super_read_only:OFF                                    | 1 | 1
             persisted=offline_mode:ON                                        | 1 | 1
             persisted=offline_mode:OFF persisted=skip_replica_start:OFF      | 0 | 0
@@ -122,7 +122,7 @@ class ReadinessAssumptionsTest {
     @Test
     void doesNotWarnOfPersistedReadOnlyIfQuorateMakesThePrimaryWritable() {
         ReadinessEvaluator readinessEvaluator = ReadinessFixtures.of(
-                topologyText("persisted=read_only:ON;+ b;+ c"),
+                topologyText("persisted=super_read_only:ON;+ b;+ c"),
                 rules(ReadinessFixtures.RECOVER_ALL, withRecoverReadOnlyPrimary(AnalysisSettings.DEFAULT, true)),
                 new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1"));
