@@ -144,7 +144,8 @@ public final class OidcRoutes {
                     + UserDirectory.PROVIDER_PREFIX + user.subject() + " to UserRoles";
         } else if (user.groups().isEmpty()) {
             remedy = "the provider sent no groups in the claim " + settings.groupsClaim()
-                    + "; check OIDCGroupsClaim and OIDCScopes";
+                    + "; add the user to a group, let the provider put the claim into the ID token (Keycloak needs a mapper),"
+                    + " or check OIDCGroupsClaim and OIDCScopes";
         } else {
             remedy = "give a role to one of the groups " + user.groups();
         }

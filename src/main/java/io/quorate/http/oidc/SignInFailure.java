@@ -61,7 +61,11 @@ final class SignInFailure extends Exception {
                         Reason.INVALID_STATE,
                         prefix + "; the authorization code has expired or was used. If this happens every time, check"
                                 + " that all nodes behind one address have the same OIDCRedirectURL");
-            case "invalid_scope" -> new SignInFailure(Reason.PROVIDER_MISCONFIGURED, prefix + "; check OIDCScopes");
+            case "invalid_scope" ->
+                new SignInFailure(
+                        Reason.PROVIDER_MISCONFIGURED,
+                        prefix
+                                + "; remove from OIDCScopes each scope that the provider does not know, such as groups in Keycloak");
             default ->
                 new SignInFailure(
                         Reason.PROVIDER_MISCONFIGURED,
