@@ -29,6 +29,16 @@ final class BackendSocket extends Socket {
 
     private final Map<SocketOption<Integer>, Integer> originalKeepaliveOptions = new HashMap<>();
     private volatile OptionalLong waitingSince = OptionalLong.empty();
+    private volatile boolean hasLoggedOut;
+
+    /** Call before the driver sends {@code COM_QUIT}. */
+    void markLoggedOut() {
+        hasLoggedOut = !isClosed() || hasLoggedOut;
+    }
+
+    boolean hasLoggedOut() {
+        return hasLoggedOut;
+    }
 
     /** The {@link System#nanoTime} at which the current read or write began. */
     OptionalLong waitingSince() {

@@ -1,5 +1,6 @@
 package io.quorate.consensus.journal.mysql;
 
+import com.mysql.cj.MysqlConnection;
 import com.mysql.cj.NativeSession;
 import com.mysql.cj.conf.PropertySet;
 import com.mysql.cj.jdbc.JdbcConnection;
@@ -51,6 +52,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     static BackendConnection connect(StoreSettings.Mysql settings, Properties properties, List<InetAddress> addresses)
             throws SQLException {
         properties.setProperty("socketFactory", BackendSocketFactory.class.getName());
+        properties.setProperty("connectionLifecycleInterceptors", LogoutListener.class.getName());
         if (settings.tls().required()) {
             properties.setProperty("sslMode", "REQUIRED");
         }
@@ -69,12 +71,19 @@ public final class BackendSocketFactory extends StandardSocketFactory {
      * the server.
      */
     static void abortSocket(Connection connection) throws SQLException {
-        if (!connection.isClosed()
-                && connection.unwrap(JdbcConnection.class).getSession() instanceof NativeSession session
-                && session.getProtocol().getSocketConnection().getSocketFactory()
-                        instanceof BackendSocketFactory factory) {
-            factory.request.connectedSockets().forEach(BackendSocket::abort);
+        if (!connection.isClosed()) {
+            socketsOf(connection.unwrap(JdbcConnection.class)).forEach(BackendSocket::abort);
         }
+    }
+
+    /** Empty once the driver has closed the connection. */
+    static List<BackendSocket> socketsOf(MysqlConnection connection) {
+        return connection.getSession() instanceof NativeSession session
+                        && !session.isClosed()
+                        && session.getProtocol().getSocketConnection().getSocketFactory()
+                                instanceof BackendSocketFactory factory
+                ? factory.request.connectedSockets()
+                : List.of();
     }
 
     @Override

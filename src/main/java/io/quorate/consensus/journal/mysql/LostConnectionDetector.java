@@ -96,7 +96,10 @@ final class LostConnectionDetector {
         }
     }
 
-    /** Uses a new connection to kill the server threads of closed connections. */
+    /**
+     * Uses a new connection to kill the server threads of closed connections. A connection that logged out is spared: it
+     * holds no locks, and MySQL Router hands its server thread to the next client.
+     */
     void killThreadsOfClosedConnections(Connection newConnection) {
         for (TrackedConnection trackedConnection : List.copyOf(trackedConnections.values())) {
             BackendConnection oldConnection = trackedConnection.connection;
@@ -109,7 +112,8 @@ final class LostConnectionDetector {
     /** Kills the connection's server thread if it is idle. Returns false if the attempt must be repeated later. */
     private static boolean tryKillThread(BackendConnection oldConnection, Connection newConnection) {
         try {
-            return oldConnection.thread().isEmpty()
+            return oldConnection.socket().hasLoggedOut()
+                    || oldConnection.thread().isEmpty()
                     || oldConnection.thread().get().killIfIdle(newConnection) != ServerThread.State.WORKING;
         } catch (SQLException e) {
             LOG.debug("Failed to kill the server thread of a closed backend connection", e);
