@@ -1224,7 +1224,7 @@
       <properties>
         <surefire.excludes>**/*$*</surefire.excludes>
         <test.tags>any() | none()</test.tags>
-        <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4</quorate.versions>
+        <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4,MARIADB_11_8</quorate.versions>
         <quorate.fullMatrix>true</quorate.fullMatrix>
         <quorate.seed>random</quorate.seed>
       </properties>

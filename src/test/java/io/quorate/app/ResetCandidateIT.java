@@ -52,9 +52,7 @@ class ResetCandidateIT {
             cluster.load().stop();
             cluster.servers().awaitCaughtUp(Duration.ofSeconds(30));
             candidate.execute(
-                    version == ServerDistribution.MARIADB_11_4
-                            ? "SET GLOBAL gtid_strict_mode = OFF"
-                            : "SET GLOBAL super_read_only = OFF",
+                    version.isMariaDb() ? "SET GLOBAL gtid_strict_mode = OFF" : "SET GLOBAL super_read_only = OFF",
                     "CREATE DATABASE errant");
             FailoverFixture.awaitThat("the errant transaction is known")
                     .until(() -> cluster.member(candidate)

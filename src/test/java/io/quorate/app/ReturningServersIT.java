@@ -308,7 +308,7 @@ class ReturningServersIT {
 
     // https://github.com/signal18/replication-manager/issues/345
     @ParameterizedTest
-    @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4"})
+    @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4", "MARIADB_11_8"})
     void theFirstPrimaryRejoinsAfterTwoFailovers(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
             SandboxServer secondPrimary = cluster.failOver(cluster.originalPrimary);

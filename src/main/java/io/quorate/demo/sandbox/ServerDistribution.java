@@ -23,7 +23,9 @@ public enum ServerDistribution {
     /** 10.11, from the system or from {@code bin/fetch-servers}. */
     MARIADB_10_11("MariaDB 10.11", "mariadb-10.11", true),
     /** 11.4.5; needs no library that a fresh Debian lacks, so it is the fallback. */
-    MARIADB_11_4("MariaDB 11.4.5", "mariadb-11.4.5", true);
+    MARIADB_11_4("MariaDB 11.4.5", "mariadb-11.4.5", true),
+    /** The 11.8 LTS release, from Debian 13. Needs {@code bin/fetch-servers}. */
+    MARIADB_11_8("MariaDB 11.8", "mariadb-11.8", true);
 
     private final String label;
     private final String folder;
@@ -51,7 +53,7 @@ public enum ServerDistribution {
 
     /** Whether the build downloads this version as an archive. */
     boolean comesAsArchive() {
-        return this != MYSQL_8_4 && this != MYSQL_9 && this != MARIADB_10_11;
+        return this != MYSQL_8_4 && this != MYSQL_9 && this != MARIADB_10_11 && this != MARIADB_11_8;
     }
 
     /** Name of the archive in the servers folder. */

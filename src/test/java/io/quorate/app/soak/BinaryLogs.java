@@ -1,7 +1,6 @@
 package io.quorate.app.soak;
 
 import io.quorate.demo.sandbox.SandboxServer;
-import io.quorate.demo.sandbox.ServerDistribution;
 import java.util.List;
 
 /** Removes binary logs in ways that still let every replica replicate from every server. */
@@ -36,7 +35,7 @@ final class BinaryLogs {
         environment.awaitWrite(environment.primary());
         environment.awaitCaughtUp(environment.replicas());
         for (SandboxServer server : environment.servers()) {
-            if (server.distribution() == ServerDistribution.MARIADB_11_4) {
+            if (server.distribution().isMariaDb() && server.version() >= 110_400) {
                 server.execute("SET GLOBAL slave_connections_needed_for_purge = 0");
             }
             // MariaDB keeps a log until InnoDB has flushed its transactions.

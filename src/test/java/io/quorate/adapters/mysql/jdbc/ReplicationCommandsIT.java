@@ -235,7 +235,7 @@ class ReplicationCommandsIT {
                 server.execute("CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = "
                         + port + ", SOURCE_USER = 'repl', SOURCE_PASSWORD = 'repl', SOURCE_AUTO_POSITION = 1,"
                         + " GET_SOURCE_PUBLIC_KEY = 1 FOR CHANNEL 'second'");
-            case MARIADB_10_11, MARIADB_11_4 ->
+            case MARIADB_10_11, MARIADB_11_4, MARIADB_11_8 ->
                 server.execute("CHANGE MASTER 'second' TO MASTER_HOST = '127.0.0.1',"
                         + " MASTER_PORT = " + port + ", MASTER_USER = 'repl', MASTER_PASSWORD = 'repl',"
                         + " MASTER_USE_GTID = slave_pos, MASTER_SSL = 0, MASTER_SSL_VERIFY_SERVER_CERT = 0");

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.LongTestSlices;
+import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.shared.SharedStore;
 import io.quorate.consensus.journal.store.JournalException;
+import io.quorate.consensus.journal.store.Session;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -14,11 +16,14 @@ import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.demo.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backend failures must never cause two leaders or lose an acknowledged change. */
 @Tag("long")
 class SynchronousBackendIT {
+
+    private static final String START_MEMBER = "START GROUP_REPLICATION USER = 'repl', PASSWORD = 'repl'";
 
     @TempDir
     private Path folder;
@@ -154,6 +161,49 @@ class SynchronousBackendIT {
         }
     }
 
+    @Test
+    void losesNoWriteBehindMysqlRouterWhenThePrimaryDiesAndReturns() throws IOException, SQLException {
+        List<SandboxServer> members = new ArrayList<>();
+        try {
+            startGroup(members);
+            SandboxServer oldPrimary = members.get(0);
+            try (MysqlRouter router = new MysqlRouter(folder, oldPrimary);
+                    SharedLogs logs = new SharedLogs(oldPrimary::execute)) {
+                logs.startAll(List.of(router.port, router.port, router.port));
+                assertALoginKillsNoReusedThread(new MysqlConnections(
+                        logs.settings(router.port, Map.of()).mysql()));
+                try (Workload workload = new Workload(logs)) {
+                    oldPrimary.kill();
+                    waitUntil(() -> !members.get(1).reportsReadOnly());
+                    workload.awaitProgress();
+
+                    // A new connection must not go back to the former primary, which is now read-only.
+                    oldPrimary.start();
+                    oldPrimary.execute("SET GLOBAL group_replication_bootstrap_group = OFF", START_MEMBER);
+                    awaitAllOnline(members.get(1));
+                    assertThat(logs.start(router.port).problem()).isEmpty();
+                    workload.assertNothingLost();
+                }
+            }
+        } finally {
+            members.forEach(SandboxServer::close);
+        }
+    }
+
+    /** Router keeps the server's side of a closed connection for the next client. */
+    private static void assertALoginKillsNoReusedThread(MysqlConnections connections) throws SQLException {
+        List<String> threadIds = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            try (Connection connection = connections.open()) {
+                threadIds.add(new Session(connection).queryText("SELECT CONNECTION_ID()"));
+                if (i % 4 == 3) {
+                    MysqlConnections.abort(connection);
+                }
+            }
+        }
+        assertThat(Set.copyOf(threadIds)).hasSizeLessThan(threadIds.size());
+    }
+
     /** The member weights make the group elect its primaries in list order. */
     private static void startGroup(List<SandboxServer> members) {
         List<String> addresses = Stream.generate(() -> "127.0.0.1:" + FreePort.allocate())
@@ -174,10 +224,13 @@ class SynchronousBackendIT {
                                     "group-replication-member-weight=" + (90 - i),
                                     "group-replication-bootstrap-group=" + (i == 0 ? "ON" : "OFF")));
             members.add(member);
-            member.execute("START GROUP_REPLICATION USER = 'repl', PASSWORD = 'repl'");
+            member.execute(START_MEMBER);
         }
-        waitUntil(() -> members.get(0)
-                .queryOne(
+        awaitAllOnline(members.get(0));
+    }
+
+    private static void awaitAllOnline(SandboxServer member) {
+        waitUntil(() -> member.queryOne(
                         "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'")
                 .equals(Optional.of("3")));
     }
