@@ -1,4 +1,4 @@
-#!/bin/sh
+# shellcheck shell=sh
 # Usage: service.sh await-start|reload
 # Run by quorate.service, so that systemctl waits for the node and fails if the node does. The node writes the files.
 set -eu

@@ -5,6 +5,7 @@ import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param subject tells apart findings with the same code in one cluster, or in the service; usually the server
  * @param since empty if neither the replicated state nor a probe shows when the problem began
+ * @param atFirst replaces this finding for its first {@link #SET_UP_TIME}
  */
 record DraftFinding(
         FindingCode code,
@@ -24,11 +26,24 @@ record DraftFinding(
         String message,
         Optional<Instant> since,
         boolean isSilenced,
-        FindingAction action) {
+        FindingAction action,
+        Optional<DraftFinding> atFirst) {
+
+    /** Longer than Quorate needs to set up a healthy cluster. */
+    static final Duration SET_UP_TIME = Duration.ofSeconds(30);
 
     /** A finding about a whole cluster or the service. */
     static DraftFinding of(FindingCode code, String message, FindingAction action) {
-        return new DraftFinding(code, code.severity(), "", Optional.empty(), message, Optional.empty(), false, action);
+        return new DraftFinding(
+                code,
+                code.severity(),
+                "",
+                Optional.empty(),
+                message,
+                Optional.empty(),
+                false,
+                action,
+                Optional.empty());
     }
 
     /** A finding about a server. An operator's downtime of the server or its cluster silences the finding. */
@@ -41,7 +56,8 @@ record DraftFinding(
                 message,
                 Optional.empty(),
                 hasOperatorDowntime(server, now),
-                action);
+                action,
+                Optional.empty());
     }
 
     /** The downtime that a recovery sets on a server it left behind does not count: no operator has seen the problem. */
@@ -61,7 +77,7 @@ record DraftFinding(
     }
 
     DraftFinding withSeverity(FindingSeverity newSeverity) {
-        return new DraftFinding(code, newSeverity, subject, server, message, since, isSilenced, action);
+        return new DraftFinding(code, newSeverity, subject, server, message, since, isSilenced, action, atFirst);
     }
 
     DraftFinding asInfoIf(boolean condition) {
@@ -69,14 +85,25 @@ record DraftFinding(
     }
 
     DraftFinding withSubject(String newSubject) {
-        return new DraftFinding(code, severity, newSubject, server, message, since, isSilenced, action);
+        return new DraftFinding(code, severity, newSubject, server, message, since, isSilenced, action, atFirst);
     }
 
     DraftFinding withSince(Optional<Instant> start) {
-        return new DraftFinding(code, severity, subject, server, message, start, isSilenced, action);
+        return new DraftFinding(code, severity, subject, server, message, start, isSilenced, action, atFirst);
     }
 
     DraftFinding silencedIf(boolean condition) {
-        return new DraftFinding(code, severity, subject, server, message, since, isSilenced || condition, action);
+        return new DraftFinding(
+                code, severity, subject, server, message, since, isSilenced || condition, action, atFirst);
+    }
+
+    DraftFinding precededBy(DraftFinding first) {
+        return new DraftFinding(
+                code, severity, subject, server, message, since, isSilenced, action, Optional.of(first));
+    }
+
+    /** What to report once the problem has lasted this long. */
+    DraftFinding after(Duration age) {
+        return age.compareTo(SET_UP_TIME) < 0 ? atFirst.orElse(this) : this;
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.health.AcknowledgerChoice;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
@@ -46,7 +47,11 @@ final class DurabilityFindings {
         if (areCommitsBlocked(facts, primary)) {
             findings.add(blocked(facts, primary, cluster == null ? "" : obstacle(cluster)));
         } else if (cluster != null) {
-            shortfall(facts, cluster, primary).ifPresent(findings::add);
+            shortfall(facts, cluster, primary)
+                    .map(finding -> isBeingSetUp(facts, cluster, primary)
+                            ? finding.precededBy(settingUp(facts, primary))
+                            : finding)
+                    .ifPresent(findings::add);
         } else if (facts.durability().isLossless()) {
             findings.add(degraded(
                     facts,
@@ -175,6 +180,28 @@ final class DurabilityFindings {
                         "Quorate should release the commits within seconds. If it does not, end any maintenance of the replicas, and check the leader's log.");
     }
 
+    /** Whether the cluster has never had the guarantee, and nothing is known to prevent it. */
+    private static boolean isBeingSetUp(ClusterFacts facts, SemiSyncCluster cluster, Member primary) {
+        return Acknowledgers.of(primary).orElse(Acknowledgers.NONE).requiredCount() == 0
+                && facts.activeRecoveries().isEmpty()
+                && !isInMaintenance(facts)
+                && obstacle(cluster).isEmpty();
+    }
+
+    private static boolean isInMaintenance(ClusterFacts facts) {
+        return facts.topology().members().stream()
+                .anyMatch(member -> member.annotations().isInOperatorMaintenanceAt(facts.now()));
+    }
+
+    private static DraftFinding settingUp(ClusterFacts facts, Member primary) {
+        return degraded(
+                        facts,
+                        "Quorate has not set up lossless semi-sync on " + primary.key()
+                                + " yet, so a failover can lose commits",
+                        "Wait a few seconds.")
+                .withSeverity(FindingSeverity.WARNING);
+    }
+
     private static Optional<DraftFinding> shortfall(ClusterFacts facts, SemiSyncCluster cluster, Member primary) {
         DurabilityPolicy policy = cluster.policy();
         int wanted = policy.countFor(cluster.primary());
@@ -207,7 +234,9 @@ final class DurabilityFindings {
             return Optional.of(degraded(
                     facts,
                     "Lossless semi-sync is not in force on " + primary.key() + ", so a failover can lose commits",
-                    "End any maintenance, and check the leader's log."));
+                    isInMaintenance(facts)
+                            ? "End the maintenance of the cluster's servers, so that Quorate may change them."
+                            : "Quorate should restore it within seconds. If it does not, check the leader's log."));
         }
         return wanted < policy.acknowledgements()
                 ? Optional.of(degraded(

@@ -213,9 +213,9 @@ public final class Preparation {
             plan.overrides
                     .getOrDefault(key, Map.of())
                     .forEach((file, variables) -> out.println("    " + OptionFiles.adviceOn(file, variables)));
-            if (plan.withoutOptionFile.contains(key)) {
+            if (plan.withoutOptionFolder.contains(key)) {
                 out.println(
-                        "    If you have done so, the server does not read that folder. Add \"!includedir FOLDER\" to the end of its my.cnf.");
+                        "    If its my.cnf has no !includedir line, add \"!includedir /etc/my.cnf.d\" to the end, and use that folder.");
             }
         }
         plan.lacks.stream()

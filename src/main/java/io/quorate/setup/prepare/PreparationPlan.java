@@ -46,8 +46,8 @@ final class PreparationPlan {
     /** For each server, the other option files that give variables a wrong value, with those variables. */
     final Map<InstanceKey, Map<String, List<String>>> overrides = new HashMap<>();
 
-    /** The servers that have provably read no option file of an earlier run. */
-    final Set<InstanceKey> withoutOptionFile = new HashSet<>();
+    /** The servers that have settings from option files, but none from a folder such as {@code conf.d}. */
+    final Set<InstanceKey> withoutOptionFolder = new HashSet<>();
 
     private PreparationPlan() {}
 
@@ -78,8 +78,8 @@ final class PreparationPlan {
                     .computeIfAbsent(file, name -> new ArrayList<>())
                     .add(server.nameOf(variable));
         }
-        if (!server.origins().isEmpty() && server.origins().values().stream().noneMatch(OptionFiles::isInstalledCopy)) {
-            withoutOptionFile.add(server.key());
+        if (!server.origins().isEmpty() && server.origins().values().stream().noneMatch(path -> path.contains(".d/"))) {
+            withoutOptionFolder.add(server.key());
         }
     }
 

@@ -43,7 +43,7 @@ class PrepareOverSshIT {
             assertThat(page.run(NO_PASSWORD + "quorate prepare db1.example.com:3307 --yes --ssh", 1))
                     .contains("port 3306");
 
-            assertThat(page.run(PREPARE + " --ssh </dev/null", 3)).contains(optionFolder + vendorFile, "!includedir");
+            assertThat(page.run(PREPARE + " --ssh </dev/null", 3)).contains(optionFolder + vendorFile);
             assertThat(server.queryOne("SHOW CREATE USER quorate").orElseThrow())
                     .contains("PASSWORD EXPIRE NEVER");
 

@@ -82,6 +82,7 @@ class ProductionSetupIT {
         followThePage(ServerDistribution.MARIADB_10_11);
         failOverAndRejoin();
         rebuildTheFormerPrimary();
+        changeOneNodeOnly();
         renewCertificates();
         addANode();
         balanceOverTheNodes();
@@ -145,6 +146,24 @@ class ProductionSetupIT {
 
         assertThat(outcome.status()).as(outcome.output()).isZero();
         assertThat(server.queryOne("SHOW DATABASES LIKE 'before_failover'")).isPresent();
+        eventually(() -> page.client("status"));
+    }
+
+    private void changeOneNodeOnly() throws Exception {
+        Path file = hosts.file("node3", PackagedService.CONFIGURATION_FILE);
+        String original = Files.readString(file);
+        String reload = "ssh root@node3.example.com systemctl reload quorate";
+
+        Files.writeString(file, original.replace("\"RepairReplication\": true", "\"RepairReplication\": false"));
+        page.run(reload, 0);
+        Files.writeString(file, "{");
+        page.run(reload, 1);
+        eventually(() -> assertThat(hosts.type(LOGIN + "quorate-client status --output json")
+                        .output())
+                .contains("\"reload_failed\"", "\"settings_differ\"", "RepairReplication"));
+
+        Files.writeString(file, original);
+        page.run(reload, 0);
         eventually(() -> page.client("status"));
     }
 

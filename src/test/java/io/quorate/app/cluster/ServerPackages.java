@@ -28,11 +28,11 @@ record ServerPackages(List<String> hostOptions, String installScript) {
                     "cd \"$0\"; apt-get -qq download mariadb-server"
                             + " $(apt-get --simulate --no-install-recommends install mariadb-server | awk '/^Inst/ {print $2}')",
                     packages.toString());
-            // The second run installs a package that had to wait for another one's configuration.
+            // All dependencies are among the packages, but dpkg does not order them as apt would.
             return new ServerPackages(
                     List.of("--bind-ro=" + packages + ":/opt/packages"),
-                    "export DEBIAN_FRONTEND=noninteractive; for run in 1 2; do"
-                            + " dpkg --no-triggers --skip-same-version --install /opt/packages/*.deb && break; done; systemctl start mariadb");
+                    "export DEBIAN_FRONTEND=noninteractive; dpkg --no-triggers --force-depends --unpack /opt/packages/*.deb;"
+                            + " dpkg --no-triggers --configure --pending; systemctl start mariadb");
         }
         Path build = SystemdServer.baseFolderOf(distribution);
         Path debian = build.resolveSibling("mysql-9-server");

@@ -356,7 +356,7 @@ class PreparePlanTest {
                         Map.of(debian, List.of("bind_address")),
                         key(3),
                         Map.of("/etc/my.cnf", List.of("skip_networking"))));
-        assertThat(plan.withoutOptionFile).containsExactly(key(3));
+        assertThat(plan.withoutOptionFolder).containsExactly(key(3));
         assertThat(OptionFiles.adviceOn(debian, List.of("bind_address")))
                 .contains("/etc/mysql/mariadb.conf.d/zz-quorate.cnf");
         assertThat(OptionFiles.adviceOn("/etc/my.cnf", List.of("server_id"))).doesNotContain("zz-quorate.cnf");
