@@ -292,18 +292,19 @@ public final class LiveFindings implements FindingQueries {
             String id = draft.id(scopeOfDraft.apply(draft));
             Instant since = sinceById.merge(
                     id, draft.since().orElse(now), (known, latest) -> latest.isBefore(known) ? latest : known);
+            DraftFinding current = draft.after(Duration.between(since, now));
             findingsById.putIfAbsent(
                     id,
                     new Finding(
                             id,
                             draft.code().apiName(),
-                            draft.severity(),
+                            current.severity(),
                             alias,
                             draft.server(),
-                            draft.message(),
+                            current.message(),
                             since,
                             draft.isSilenced(),
-                            draft.action()));
+                            current.action()));
         }
         return findingsById.values().stream().sorted(Finding.WORST_FIRST).toList();
     }

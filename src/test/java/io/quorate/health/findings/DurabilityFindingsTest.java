@@ -10,6 +10,7 @@ import io.quorate.model.ClusterDowntime;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingSeverity;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -83,5 +84,30 @@ class DurabilityFindingsTest {
                 .filteredOn(finding -> finding.is(FindingCode.DURABILITY_DEGRADED))
                 .map(Finding::isSilenced)
                 .containsExactly(isSilenced);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, WARNING", "1, CRITICAL"})
+    void onlyAGuaranteeThatHasNeverHeldBeginsAsAWarning(int recordedCount, FindingSeverity atFirst) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
+        fleet.apply(new MetadataChange.PutTag(
+                key("db1"),
+                Acknowledgers.TAG,
+                Acknowledgers.of(List.of(key("db2")), recordedCount).toTag()));
+        fleet.observe("db1\n+ db2");
+        assertThat(degradedSeverities(fleet)).containsExactly(atFirst);
+
+        fleet.advance(DraftFinding.SET_UP_TIME);
+        fleet.observe("db1\n+ db2");
+
+        assertThat(degradedSeverities(fleet)).containsExactly(FindingSeverity.CRITICAL);
+    }
+
+    private static List<FindingSeverity> degradedSeverities(TestFleet fleet) {
+        return fleet.ports.findings().report().clusters().get(0).findings().stream()
+                .filter(finding -> finding.code().equals("durability_degraded"))
+                .map(Finding::severity)
+                .toList();
     }
 }
