@@ -70,6 +70,8 @@ final class NodeHealth implements HealthMonitor.Host {
         NodeCluster nodeCluster = logProvider.nodeCluster();
         List<HealthCheck> checks = new ArrayList<>(monitoringChecks);
         checks.add(new LogProgressCheck(logProvider::progress));
+        checks.add(
+                () -> logProvider.sharingProblem().map(problem -> new HealthProblem(Code.BACKEND_NOT_SHARED, problem)));
         checks.add(NodeHealth::checkConsoleOutput);
         checks.add(startCertificateCheck(system, ports.clock()));
         checks.add(new TokenCheck(ports));

@@ -25,8 +25,12 @@ import java.util.Set;
 final class ServiceRules {
 
     /** One finding for the whole service covers each of these health checks. */
-    private static final Set<Code> COVERED_PROBLEMS =
-            EnumSet.of(Code.NO_LEADER, Code.MEMBER_UNREACHABLE, Code.TOKEN_EXPIRING, Code.SETTINGS_DIFFER);
+    private static final Set<Code> COVERED_PROBLEMS = EnumSet.of(
+            Code.NO_LEADER,
+            Code.MEMBER_UNREACHABLE,
+            Code.TOKEN_EXPIRING,
+            Code.SETTINGS_DIFFER,
+            Code.BACKEND_NOT_SHARED);
 
     /**
      * What one node knows about the service.
@@ -71,6 +75,15 @@ final class ServiceRules {
                         .toList())
                 .ifPresent(findings::add);
         differingSettings(facts.health()).ifPresent(findings::add);
+        if (facts.health().problems().stream().anyMatch(problem -> problem.code() == Code.BACKEND_NOT_SHARED)) {
+            findings.add(
+                    DraftFinding.of(
+                            FindingCode.BACKEND_NOT_SHARED,
+                            "Quorate's tables exist only on one SQL node of the NDB backend, so a node that reaches another SQL node can lead too.",
+                            Actions.instruction(
+                                    Kind.NONE,
+                                    "Stop all nodes, and convert the tables to the NDB engine; see docs/reference/shared-backend.md.")));
+        }
         facts.nodes().nodes().forEach(entry -> findings.addAll(ofPeerReport(entry)));
         facts.node().stores().stream()
                 .filter(store -> store.failingSince().isPresent())

@@ -40,6 +40,8 @@ public record HealthProblem(Code code, String message) {
         CLOCK_SKEW(Impact.NONE),
         MEMORY_LOW(Impact.NONE),
         FILE_LIMIT_LOW(Impact.NONE),
+        /** The backend is an SQL node of an NDB cluster, and the other SQL nodes do not see its tables. */
+        BACKEND_NOT_SHARED(Impact.NONE),
         /** A certificate has expired, or is about to. Connections that are open keep working. */
         CERTIFICATE_CRITICAL(Impact.NONE),
         CERTIFICATE_EXPIRING(Impact.NONE),
