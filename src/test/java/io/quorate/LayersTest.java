@@ -133,8 +133,8 @@ class LayersTest {
                 service.api control.observe.readmodel consensus.log
             health.alerts.plan: consensus.statemachine
             health.alerts: health.alerts.plan service consensus.statemachine consensus.log
-            setup: config service
-            setup.prepare: adapters.mysql control.act.operations.plan
+            setup: config service service.api client
+            setup.prepare: setup adapters.mysql control.act.operations.plan
             demo.sandbox: setup
             cli: client
             jdbc: client

@@ -105,8 +105,10 @@ public record NewInstallation(
         files.put(folder.adminEnvironment(), adminEnvironment(folder.withRoot(finalRoot), adminPassword));
 
         Map<String, String> secrets = new LinkedHashMap<>();
-        secrets.put("mysql-password", mysqlPassword.map(Secret::reveal).orElseGet(NewInstallation::newPassword));
-        secrets.put("replication-password", newPassword());
+        secrets.put(
+                MySqlAccount.MONITORING.fileName,
+                mysqlPassword.map(Secret::reveal).orElseGet(NewInstallation::newPassword));
+        secrets.put(MySqlAccount.REPLICATION.fileName, newPassword());
         secrets.put("node-password", newPassword());
         secrets.put("session-secret", newPassword() + newPassword());
         alertTargets.forEach(
@@ -200,7 +202,7 @@ public record NewInstallation(
      * Has 32 characters, the most that MySQL accepts for replication, and every class of character that
      * {@code validate_password} asks for.
      */
-    private static String newPassword() {
+    static String newPassword() {
         byte[] bytes = new byte[24];
         while (true) {
             RANDOM.nextBytes(bytes);

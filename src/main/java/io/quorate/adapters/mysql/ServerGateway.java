@@ -129,6 +129,16 @@ public interface ServerGateway extends AutoCloseable {
 
     ChannelSettings channelSettings();
 
+    /** {@code ReplicationUser} and {@code ReplicationPassword}; empty if not set. */
+    default Optional<ReplicationCredentials> configuredReplicationAccount() {
+        return Optional.empty();
+    }
+
+    /** Whether the server's stored passwords prove that it would refuse the account. False if they cannot be read. */
+    default boolean refuses(ReplicationCredentials account) throws ServerException {
+        return false;
+    }
+
     Clients clients();
 
     Cloning cloning();

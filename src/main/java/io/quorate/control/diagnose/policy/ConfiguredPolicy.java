@@ -47,6 +47,11 @@ public final class ConfiguredPolicy {
         this.basePolicy = derive(Map.of());
     }
 
+    /** The node's configuration, without any cluster's overrides. */
+    public Values configuration() {
+        return values;
+    }
+
     /** Where the value of a setting comes from. */
     public enum Source {
         CLUSTER,

@@ -60,7 +60,7 @@ public final class Resources {
         endpoints.addAll(new AuditResource(fleet, ports.log()).endpoints());
         endpoints.addAll(new TimelineResource(fleet).endpoints());
         endpoints.addAll(new OperationProgressResource(ports.operations()).endpoints());
-        endpoints.addAll(new NodeResource(ports, fleet).endpoints());
+        endpoints.addAll(new NodeResource(ports, fleet, settings.policy().configuration()).endpoints());
         endpoints.addAll(LiveEndpoints.endpoints(
                 ports.localMember().filter(LocalMember::isRaft).isPresent()));
         endpoints.addAll(new SelfDescription(
