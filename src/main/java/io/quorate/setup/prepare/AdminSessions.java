@@ -35,6 +35,9 @@ final class AdminSessions implements AutoCloseable {
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
+    /** MySQL answers an unknown account with a plugin that it picks at random, even one that is disabled. */
+    private static final int PLUGIN_NOT_LOADED = 1524;
+
     private final MySqlSettings settings;
     private final Account administrator;
     private final Optional<SshTunnels> tunnels;
@@ -106,7 +109,8 @@ final class AdminSessions implements AutoCloseable {
     }
 
     private String describe(InstanceKey key, Exception error) {
-        if (error instanceof SQLException sql && SqlErrors.isAccessDenied(sql)) {
+        if (error instanceof SQLException sql
+                && (SqlErrors.isAccessDenied(sql) || sql.getErrorCode() == PLUGIN_NOT_LOADED)) {
             return key + " refused the administrator's login: " + SqlErrors.serverText(sql)
                     + ". Check --admin-user and the password"
                     + (tunnels.isPresent()
