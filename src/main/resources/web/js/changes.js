@@ -1,4 +1,5 @@
 /** What happened between two views of the fleet, told in sentences for the event log. Pure. */
+import { reasonText } from "./format.js";
 import { clusterHealth, HEALTH_WORDS, serverHealth } from "./health.js";
 
 /**
@@ -52,7 +53,7 @@ function serverChanges(before, after) {
         add("info", after.readOnly ? "is read-only now" : "is writable now");
     }
     if ((before.downtime === null) !== (after.downtime === null)) {
-        add("info", after.downtime ? `is in downtime: ${after.downtime.reason}` : "is no longer in downtime");
+        add("info", after.downtime ? `is in downtime: ${reasonText(after.downtime)}` : "is no longer in downtime");
     }
     return entries;
 }

@@ -111,3 +111,8 @@ export function inOwnTime(text) {
         Number.isNaN(Date.parse(instant)) ? instant : moment(Date.parse(instant), Date.now()),
     );
 }
+
+/** The reason of a downtime or maintenance. A failover stores a keyword, which scripts rely on. */
+export function reasonText({ reason }) {
+    return reason === "lost-in-recovery" ? "left behind by a failover" : reason || "no reason given";
+}

@@ -4,7 +4,7 @@ import { path } from "../api.js";
 import { findServer } from "../clusters.js";
 import { removeTag, setTag } from "../commands/metadata.js";
 import { h } from "../dom.js";
-import { age, seconds } from "../format.js";
+import { age, reasonText, seconds } from "../format.js";
 import { mayOperate } from "../permissions.js";
 import { findingList, serverStatus } from "../views/findings.js";
 import { lagSection } from "../views/lag.js";
@@ -84,7 +84,8 @@ export function serverPage(state, actions) {
 function overview(instance, condition) {
     const { notes, place, reach } = instance;
     /** @param {Json} period */
-    const note = (period) => period && [`${period.reason} (${period.owner}), until `, time(period.until) ?? "ended"];
+    const note = (period) =>
+        period && [`${reasonText(period)} (${period.owner}), until `, time(period.until) ?? "ended"];
     return facts([
         ["Status", condition],
         ["Address", instance.key],

@@ -20,20 +20,26 @@ const MIN_SCALE_SECONDS = 10;
  * @param {string} [server] shows only this replica
  */
 export function lagSection(cluster, actions, server) {
-    if (!cluster.servers.some(({ key, replication }) => replication && (!server || key === server))) {
+    // A promoted server still has a history as a replica. The names are joined, because lazy() compares by identity.
+    const replicas = cluster.servers
+        .filter(({ key, replication }) => replication && (!server || key === server))
+        .map(({ key }) => key)
+        .join(" ");
+    if (!replicas) {
         return null;
     }
     const resource = actions.load(path`clusters/${cluster.name}/lag`, REFRESH_MS);
     return section(
         "Replication lag in the last hour",
-        loaded(resource, ({ servers }) => lazy("lag", charts, servers, server)),
+        loaded(resource, ({ servers }) => lazy("lag", charts, servers, replicas)),
     );
 }
 
-/** @type {(all: Series[], server?: string) => View} */
-function charts(all, server) {
+/** @type {(all: Series[], replicas: string) => View} */
+function charts(all, replicas) {
+    const keys = new Set(replicas.split(" "));
     const measured = all
-        .filter((series) => !server || series.server === server)
+        .filter((series) => keys.has(series.server))
         .map((series) => ({ ...series, peak: Math.max(-1, ...series.lagSeconds.map((lag) => lag ?? -1)) }))
         .filter(({ peak }) => peak >= 0)
         .sort((a, b) => b.peak - a.peak || byName(a.server, b.server));

@@ -1,6 +1,6 @@
 /** The topology as a tree of rows: who replicates from whom, and how well. */
 import { h, lazy } from "../dom.js";
-import { age, count, seconds } from "../format.js";
+import { age, count, reasonText, seconds } from "../format.js";
 import { isExcused, serverHealth } from "../health.js";
 import { linkState } from "../changes.js";
 import { mayOperate } from "../permissions.js";
@@ -171,8 +171,8 @@ function marks(server, shape, now) {
         server.hasErrantGtids ? mark("warning", "errant GTID", "Has transactions that its source lacks") : null,
         server.replication?.isDetached ? mark("warning", "detached") : null,
         server.promotionRule === "neutral" ? null : promotion(server),
-        server.downtime ? mark("quiet", `downtime: ${server.downtime.reason || "no reason given"}`) : null,
-        server.maintenance ? mark("quiet", `maintenance: ${server.maintenance.reason || "no reason given"}`) : null,
+        server.downtime ? mark("quiet", `downtime: ${reasonText(server.downtime)}`) : null,
+        server.maintenance ? mark("quiet", `maintenance: ${reasonText(server.maintenance)}`) : null,
         server.logsUpdates === false && !heads
             ? mark("quiet", "log_replica_updates off", "Cannot have replicas")
             : null,

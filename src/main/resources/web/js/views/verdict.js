@@ -9,13 +9,19 @@ import { bullets } from "./widgets.js";
 
 /** More would fill a phone's screen. */
 const MAX_LEADING_FINDINGS = 2;
+/** A failover explains the other findings, so it is shown until someone acknowledges it, whatever its severity. */
+const FAILOVER_CODES = ["commits_lost", "recovery_failed", "recovery_unacknowledged"];
 
 /**
  * @typedef {{cluster: Cluster, health: {word: string, reason: string, findings: Finding[]}}} AssessedCluster
  * @type {(state: State, item: AssessedCluster, actions: Actions, parts: {title?: View, footer?: View}) => View}
  */
 export function verdict(state, { cluster, health }, actions, { title, footer }) {
-    const leading = health.findings.slice(0, MAX_LEADING_FINDINGS);
+    const worst = health.findings.slice(0, MAX_LEADING_FINDINGS);
+    const failover = cluster.findings.find(({ code }) => FAILOVER_CODES.includes(code));
+    // In these states the banner's line explains the state, and a finding would replace that line.
+    const keepsReason = ["recovering", "unknown"].includes(health.word);
+    const leading = failover && !worst.includes(failover) && !keepsReason ? [...worst, failover] : worst;
     const others = cluster.findings.filter((finding) => !leading.includes(finding));
     const summary = [
         others.length > 0 && count(others.length, ...otherNoun(leading.length > 0)),

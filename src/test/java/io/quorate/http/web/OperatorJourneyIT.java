@@ -179,7 +179,11 @@ class OperatorJourneyIT {
         user.sees(cardSelector(newPrimary) + ".primary.ok");
         user.seesNo(".clusters");
         user.sees("h1", "shop.eu");
+        user.sees(".verdict-text > ul [data-code=recovery_unacknowledged]");
         user.assertAccessible("failover");
+        visit("former-primary", "#/server/" + replica1.key(), ".columns .facts", "left behind by a failover");
+        assertThat(browser.text("main")).doesNotContain("lost-in-recovery");
+        open("#/cluster/shop.eu");
         return newPrimary;
     }
 
@@ -197,6 +201,8 @@ class OperatorJourneyIT {
         user.save();
         user.sees(".verdict.ok");
         user.sees(".lag-chart", replica1.key().toString());
+        assertThat(browser.texts(".lag-chart"))
+                .noneMatch(chart -> chart.contains(newPrimary.key().toString()));
         assertThat(replica1.replication().source()).contains(newPrimary.key());
         assertThat(replica1.replication().isRunning()).isTrue();
     }
