@@ -50,15 +50,15 @@ public final class RejoinChecks {
                     RefusalCode.ERRANT_TRANSACTIONS,
                     key + " has executed up to " + errant + ", and the binary log of "
                             + pair.successor().key() + " does not show that it has these transactions too",
-                    "keep it read-only, compare their binary logs (mariadb-binlog), and restore"
-                            + " it from a backup"));
+                    "keep it read-only, and compare their binary logs (mariadb-binlog). Then "
+                            + rebuildAdvice(pair.rejoiningServer(), successor)));
         }
         return Optional.of(new Refusal(
                 RefusalCode.ERRANT_TRANSACTIONS,
                 key + " has transactions that " + pair.successor().key() + " never had: " + errant,
                 "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
-                        + " prints them as SQL; apply the ones you need to the primary, then rejoin the server with"
-                        + " --clone, which deletes all its data"));
+                        + " prints them as SQL; apply the ones you need to the primary. Then "
+                        + rebuildAdvice(pair.rejoiningServer(), successor)));
     }
 
     /** MySQL sends a commit to the replicas before it adds the commit to {@code gtid_executed}. */
@@ -135,10 +135,14 @@ public final class RejoinChecks {
                         pair.successor().key(),
                         pair.successor().gtid().purged()))
                 .map(reason -> new Refusal(
-                        RefusalCode.PURGED,
-                        reason,
-                        pair.positioning() == Positioning.MARIADB_GTID
-                                ? "restore it from a newer backup"
-                                : "rejoin it with --clone, which deletes all its data"));
+                        RefusalCode.PURGED, reason, rebuildAdvice(pair.rejoiningServer(), pair.successor())));
+    }
+
+    /** Names {@code rebuild}, because {@code rejoin --clone} goes on even if it cannot save the errant transactions. */
+    static String rebuildAdvice(Instance server, Instance successor) {
+        return "replace all its data"
+                + (server.version().hasClonePlugin() ? ": " : " from a recent backup, or with a CopyProcesses hook: ")
+                + "quorate-client rebuild " + ShellWord.of(server.key()) + " " + ShellWord.of(successor.key())
+                + " --erase";
     }
 }

@@ -19,7 +19,7 @@ final class ReusedGtidCheck {
     private ReusedGtidCheck() {}
 
     static Optional<Refusal> check(Instance server, Instance successor, PlanContext planContext) {
-        return checkFormerPrimary(server.key(), successor, planContext)
+        return checkFormerPrimary(server, successor, planContext)
                 .or(() -> checkReplica(server, successor, planContext));
     }
 
@@ -41,7 +41,8 @@ final class ReusedGtidCheck {
     }
 
     private static Optional<Refusal> checkFormerPrimary(
-            InstanceKey server, Instance successor, PlanContext planContext) {
+            Instance rejoiningServer, Instance successor, PlanContext planContext) {
+        InstanceKey server = rejoiningServer.key();
         return planContext
                 .member(server)
                 .flatMap(member ->
@@ -50,8 +51,8 @@ final class ReusedGtidCheck {
                         RefusalCode.ERRANT_TRANSACTIONS,
                         server + " lost transactions in a restart and reused their GTIDs for new transactions, which "
                                 + successor.key() + " never had: " + reusedGtids.toLine(),
-                        "keep it read-only and save the new transactions from its binary log. Then rejoin it with --clone, which deletes"
-                                + " all its data, or restore it from a backup and remove its tag "
-                                + LostTransactions.REUSED_TAG));
+                        "keep it read-only and save the new transactions from its binary log. Then "
+                                + RejoinChecks.rebuildAdvice(rejoiningServer, successor)
+                                + ". If you restore a backup, remove its tag " + LostTransactions.REUSED_TAG));
     }
 }

@@ -104,6 +104,9 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
                         .canCommit()
                 ? Optional.empty()
                 : Optional.of("a copy waits for its commits, and too few other semi-sync replicas acknowledge them."
-                        + " Attach another replica, or let commits continue without one (onTooFewReplicas=continue)");
+                        + " Attach another replica"
+                        + (blocksWrites
+                                ? ", or let commits continue without one (onTooFewReplicas=continue)"
+                                : ", or retry once its commits no longer wait for one"));
     }
 }
