@@ -125,6 +125,11 @@ public record ReplicationChannel(
         return sqlThread.isRunning() && !ioThread.isRunning() && ioError.isLostConnection();
     }
 
+    /** Whether the I/O thread is not connected, because the source has rejected its user or password. */
+    public boolean isDenied() {
+        return !ioThread.isRunning() && ioError.isAccessDenied();
+    }
+
     /** Whether the SQL thread has applied everything that the I/O thread has read. */
     public boolean isSqlThreadUpToDate() {
         return readCoordinates.equals(executedCoordinates);

@@ -15,6 +15,8 @@ public record ReplicationError(int number, String message) {
 
     public static final ReplicationError NONE = new ReplicationError(0, "");
 
+    public static final int ACCESS_DENIED = 1045;
+
     private static final Pattern RETRY_TIME = Pattern.compile("retry-time: (\\d{1,9}) ");
 
     public boolean isPresent() {
@@ -31,6 +33,11 @@ public record ReplicationError(int number, String message) {
             case 2002, 2003, 2005, 2006, 2013, 2026, 2055, 1158, 1159, 1160, 1161 -> true;
             default -> false;
         };
+    }
+
+    /** Whether the source has rejected the I/O thread's user or password. */
+    public boolean isAccessDenied() {
+        return number == ACCESS_DENIED;
     }
 
     /** The pause between connection attempts, which MariaDB and older MySQL versions state in a connection error. */

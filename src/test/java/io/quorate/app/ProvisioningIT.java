@@ -248,6 +248,10 @@ class ProvisioningIT {
                 distribution, 2, Map.of("InstancePollSeconds", 1, "ListenAddress", "127.0.0.1:" + FreePort.allocate()));
         SandboxServer broken = fixture.server("replica2");
         broken.replication().stop();
+        broken.execute(
+                distribution.isMariaDb()
+                        ? "CHANGE MASTER TO MASTER_DELAY = 1"
+                        : "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 1");
         Path output = folder.resolve("client.txt");
         Process client = startClient(
                 fixture, output, "rebuild", broken.key().toString(), "--erase", "--bandwidth", "" + bandwidth);
@@ -267,6 +271,9 @@ class ProvisioningIT {
             client.destroyForcibly();
         }
         assertThat(lastCopy(fixture, broken).attempt()).isEqualTo(distribution.isMariaDb() ? 2 : 1);
+        assertThat(broken.queryColumn(
+                        distribution.isMariaDb() ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS", "SQL_Delay"))
+                .contains("1");
         fixture.awaitHealthy(fixture.primary(), 2);
         assertSameRows(fixture, broken, fixture.primary());
     }

@@ -2,14 +2,16 @@ package io.quorate.adapters.mysql;
 
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.SqlText;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.ServerVersion;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** An option of {@code CHANGE REPLICATION SOURCE TO} that decides how a channel connects. */
+/** An option of {@code CHANGE REPLICATION SOURCE TO} that decides how a channel connects, or what it applies. */
 public enum ChannelOption {
     /** The source's host. Quorate sets this option, but never reads or copies it. */
     HOST(Type.HOST_SPECIFIC, ""),
@@ -32,14 +34,31 @@ public enum ChannelOption {
     RETRY_COUNT(Type.NUMBER, "*_retry_count"),
     HEARTBEAT_PERIOD(Type.NUMBER, "heartbeat_interval slave_heartbeat_period"),
     BIND(Type.HOST_SPECIFIC, "*_bind"),
-    NETWORK_NAMESPACE(Type.HOST_SPECIFIC, "network_namespace");
+    NETWORK_NAMESPACE(Type.HOST_SPECIFIC, "network_namespace"),
+    DELAY(Type.NUMBER, "sql_delay"),
+    PRIVILEGE_CHECKS_USER(Type.ACCOUNT, "privilege_checks_user"),
+    REQUIRE_ROW_FORMAT(Type.FLAG, "require_row_format"),
+    REQUIRE_TABLE_PRIMARY_KEY_CHECK(Type.KEYWORD, "require_table_primary_key_check"),
+    GTID_ONLY(Type.FLAG, "gtid_only"),
+    IGNORE_SERVER_IDS(Type.ID_LIST, "replicate_ignore_server_ids"),
+    DO_DOMAIN_IDS(Type.ID_LIST, "replicate_do_domain_ids"),
+    IGNORE_DOMAIN_IDS(Type.ID_LIST, "replicate_ignore_domain_ids");
+
+    /** The host name that stands for no source; see {@link io.quorate.model.Instance#channel()}. */
+    public static final String NO_SOURCE = "_";
+
+    /** An account as the performance schema prints it: two string literals. */
+    private static final Pattern QUOTED_ACCOUNT = Pattern.compile("'(?:[^'\\\\]|\\\\.)*+'@'(?:[^'\\\\]|\\\\.)*+'");
 
     private enum Type {
         FLAG,
         NUMBER,
         TEXT,
         PATH,
-        HOST_SPECIFIC
+        HOST_SPECIFIC,
+        KEYWORD,
+        ACCOUNT,
+        ID_LIST
     }
 
     private final Type type;
@@ -62,6 +81,34 @@ public enum ChannelOption {
     /** Whether the value is valid only on the replica's own host. Such an option is never copied to another replica. */
     public boolean isHostSpecific() {
         return type == Type.HOST_SPECIFIC;
+    }
+
+    /** Whether the option decides what the replica applies, and when. Such an option is never copied to another replica. */
+    public boolean isPartOfRole() {
+        return switch (this) {
+            case DELAY,
+                    PRIVILEGE_CHECKS_USER,
+                    REQUIRE_ROW_FORMAT,
+                    REQUIRE_TABLE_PRIMARY_KEY_CHECK,
+                    GTID_ONLY,
+                    IGNORE_SERVER_IDS,
+                    DO_DOMAIN_IDS,
+                    IGNORE_DOMAIN_IDS -> true;
+            default -> false;
+        };
+    }
+
+    /** The options of a setup that this version of Quorate and the server know, with a host that stands for no source. */
+    public static Map<ChannelOption, String> of(ChannelSetup setup, ServerVersion version) {
+        Map<ChannelOption, String> values = new EnumMap<>(ChannelOption.class);
+        for (ChannelOption option : values()) {
+            String value = setup.options().get(option.name());
+            if (value != null && option.existsIn(version)) {
+                values.put(option, value);
+            }
+        }
+        values.put(HOST, NO_SOURCE);
+        return values;
     }
 
     public boolean existsIn(ServerVersion version) {
@@ -103,8 +150,24 @@ public enum ChannelOption {
     }
 
     private String assignment(String prefix, String value) {
-        String name = this == GET_PUBLIC_KEY ? "GET_" + prefix + "PUBLIC_KEY" : prefix + name();
-        boolean isNumeric = (type == Type.FLAG || type == Type.NUMBER) && value.matches("[0-9.]+");
-        return name + " = " + (isNumeric ? value : SqlText.quoteWithEscapes(value));
+        String name = this == GET_PUBLIC_KEY
+                ? "GET_" + prefix + "PUBLIC_KEY"
+                : (isPartOfRole() && this != DELAY ? "" : prefix) + name();
+        // The server accepts GTID_ONLY only on a channel with auto-positioning.
+        String precondition = this == GTID_ONLY && value.equals("1") ? prefix + "AUTO_POSITION = 1, " : "";
+        return precondition + name + " = " + literal(value);
+    }
+
+    /** A value that does not have the form of its type becomes a string, which the server then rejects. */
+    private String literal(String value) {
+        boolean isPlain = switch (type) {
+            case FLAG, NUMBER -> value.matches("[0-9.]+");
+            case KEYWORD -> value.matches("[A-Z]+");
+            case ACCOUNT -> QUOTED_ACCOUNT.matcher(value).matches();
+            case ID_LIST -> value.matches("[0-9, ]+");
+            case TEXT, PATH, HOST_SPECIFIC -> false;
+        };
+        String literal = isPlain ? value : SqlText.quoteWithEscapes(value);
+        return type == Type.ID_LIST ? "(" + literal + ")" : literal;
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.adapters.mysql;
 
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.model.ChannelSetup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,8 +21,21 @@ public interface ChannelSettings {
      */
     Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException;
 
-    /** The channel's connection options; empty if the channel does not exist. */
+    /** The accounts of {@code ReplicationCredentialsQuery} and of {@code ReplicationUser}, in that order. */
+    default List<ReplicationCredentials> readConfiguredCredentials() throws ServerException {
+        return List.of();
+    }
+
+    /** The account in MySQL's {@code mysql.slave_master_info}. Empty on MariaDB, and if that table cannot be read. */
+    default Optional<ReplicationCredentials> readStoredCredentials(String channel) throws ServerException {
+        return Optional.empty();
+    }
+
+    /** The channel's options; empty if the channel does not exist. */
     Map<ChannelOption, String> readOptions(String channel) throws ServerException;
+
+    /** The channel's options and filters; empty if the channel does not exist. */
+    Optional<ChannelSetup> readSetup(String channel) throws ServerException;
 
     /** The part that a {@link ServerWriter} adds. */
     interface Writer extends ChannelSettings {
@@ -36,9 +51,12 @@ public interface ChannelSettings {
         void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException;
 
         /**
-         * Applies the options of another server's channel, creating this channel if needed. Skips host-specific options and
+         * Applies the options of another server's channel, creating this channel if needed. Skips those of its host and its role, and
          * keeps file paths that the channel already has. The I/O thread must be stopped (MariaDB: both threads).
          */
         void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException;
+
+        /** Creates a channel with this setup, and without a source or an account. */
+        void create(ChannelSetup setup) throws ServerException;
     }
 }

@@ -379,9 +379,14 @@ final class ServerRules {
         // The text of the error is left out: it can contain row data, which must not be sent to alert receivers.
         String message = error.map(found -> "Replication on " + key + " fails with error " + found.number())
                 .orElse("Replica " + key + " is not replicating");
-        FindingAction action = error.isPresent()
-                ? Actions.showServer("Fix the cause of the replica's error, then start replication.")
-                : Actions.startReplica(key);
+        FindingAction action = error.map(found -> found.isAccessDenied()
+                        ? Actions.command(
+                                Kind.START_REPLICATION,
+                                "The source denies the replica's account. Once Quorate's configuration has the current replication password, start replication, which tries that password.",
+                                "start-replica",
+                                key)
+                        : Actions.showServer("Fix the cause of the replica's error, then start replication."))
+                .orElseGet(() -> Actions.startReplica(key));
         return facts.finding(FindingCode.REPLICATION_STOPPED, server, message, action);
     }
 

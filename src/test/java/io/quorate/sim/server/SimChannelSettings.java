@@ -4,8 +4,10 @@ import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.Secret;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -70,5 +72,31 @@ record SimChannelSettings(Connection connection) implements ChannelSettings.Writ
                         server.channel.receiver.connectRetry = Duration.ofSeconds(Long.parseLong(retry));
                     }
                 });
+    }
+
+    @Override
+    public Optional<ChannelSetup> readSetup(String channel) throws ServerException {
+        connection.requireDefaultChannel(channel);
+        return connection.read(server -> Optional.of(new ChannelSetup(
+                        channel,
+                        new TreeMap<>(Map.of(
+                                ChannelOption.CONNECT_RETRY.name(),
+                                        Long.toString(server.channel.receiver.connectRetry.toSeconds()),
+                                ChannelOption.DELAY.name(), Long.toString(server.channel.applier.delay.toSeconds()))),
+                        new TreeMap<>(),
+                        List.of()))
+                .filter(setup -> server.channel.exists()));
+    }
+
+    @Override
+    public void create(ChannelSetup setup) throws ServerException {
+        copyOptions(
+                setup.name(),
+                Map.of(
+                        ChannelOption.CONNECT_RETRY,
+                        setup.options().getOrDefault(ChannelOption.CONNECT_RETRY.name(), "60")));
+        setDelay(
+                setup.name(),
+                Duration.ofSeconds(Long.parseLong(setup.options().getOrDefault(ChannelOption.DELAY.name(), "0"))));
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.dialect;
 
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.sql.SqlText;
@@ -78,6 +79,9 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
 
     /** @param options at least one */
     String setOptions(String channel, Map<ChannelOption, String> options);
+
+    /** @param value as the replica status shows it; empty removes the filter */
+    String setFilter(String channel, ReplicationFilter filter, String value);
 
     /** Lists up to {@code limit} events of a file. The channel matters only for relay logs. */
     String events(BinlogCoordinates from, String channel, int limit);

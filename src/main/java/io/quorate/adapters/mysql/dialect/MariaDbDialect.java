@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.dialect;
 
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.sql.SqlText;
@@ -117,6 +118,12 @@ public record MariaDbDialect() implements Dialect {
     @Override
     public String setOptions(String channel, Map<ChannelOption, String> options) {
         return "CHANGE MASTER " + SqlText.quote(channel) + " TO " + ChannelOption.assignments("MASTER_", options);
+    }
+
+    @Override
+    public String setFilter(String channel, ReplicationFilter filter, String value) {
+        return "SET GLOBAL " + (channel.isEmpty() ? "" : SqlText.identifier(channel) + ".") + filter.column() + " = "
+                + SqlText.quoteWithEscapes(value);
     }
 
     @Override

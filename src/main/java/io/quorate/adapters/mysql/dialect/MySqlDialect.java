@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.dialect;
 
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.sql.SqlText;
@@ -145,6 +146,13 @@ public record MySqlDialect(
     @Override
     public String setOptions(String channel, Map<ChannelOption, String> options) {
         return changeSourceClause() + ChannelOption.assignments(prefix(), options) + forChannel(channel);
+    }
+
+    @Override
+    public String setFilter(String channel, ReplicationFilter filter, String value) {
+        // MySQL 5.7 has no filters for a single channel.
+        return "CHANGE REPLICATION FILTER " + filter + " = " + filter.toMySqlList(value)
+                + (channel.isEmpty() ? "" : forChannel(channel));
     }
 
     @Override

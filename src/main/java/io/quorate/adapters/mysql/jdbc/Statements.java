@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -9,6 +10,7 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Builds the statements that change a server, for both execution and dry runs. Replication statements come from the
@@ -83,6 +86,17 @@ public final class Statements {
     public String copyOptions(String channel, InstanceKey from) {
         return dialect.setOptions(
                 channel, Map.of(ChannelOption.SSL, "<SSL and other connection options copied from " + from + ">"));
+    }
+
+    /** A filter that the server already has is not set again. */
+    public List<String> restoreChannel(ChannelSetup setup) {
+        return Stream.concat(
+                        Stream.of(dialect.setOptions(setup.name(), ChannelOption.of(setup, version))),
+                        Stream.of(ReplicationFilter.values())
+                                .filter(filter -> setup.filters().containsKey(filter.name()))
+                                .map(filter -> dialect.setFilter(
+                                        setup.name(), filter, setup.filters().getOrDefault(filter.name(), ""))))
+                .toList();
     }
 
     public String disableTls(String channel) {

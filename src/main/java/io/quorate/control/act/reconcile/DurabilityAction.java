@@ -290,7 +290,27 @@ final class DurabilityAction {
                                 services.tasks().instant(),
                                 result::complete)
                         .isPresent()) {
-            services.tasks().waitFor(result, RECONNECT_TIMEOUT);
+            if (services.tasks().waitFor(result, RECONNECT_TIMEOUT)
+                    && services.tasks().await(result).result() == ForcedReconnect.Result.INCONCLUSIVE) {
+                retryDeniedLogin(replica, channel.name());
+            }
+        }
+    }
+
+    /** A replica with an outdated password was still connected until this action restarted its I/O thread. */
+    private void retryDeniedLogin(InstanceKey replica, String channel) {
+        try {
+            if (writers.to(replica)
+                    .readStatus()
+                    .channel(channel)
+                    .filter(found -> found.isDenied() && found.sqlThread().isRunning())
+                    .isPresent()) {
+                execute(
+                        List.of(new Step.AwaitReplicating(replica, channel, RECONNECT_TIMEOUT)),
+                        failure -> postpone(replica, failure));
+            }
+        } catch (ServerException e) {
+            postpone(replica, String.valueOf(e.getMessage()));
         }
     }
 

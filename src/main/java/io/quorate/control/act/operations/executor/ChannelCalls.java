@@ -3,9 +3,11 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.FailingTransaction;
 import io.quorate.adapters.mysql.ReplicationCredentials;
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.ChannelStep;
+import io.quorate.model.ReplicationChannel;
 import java.util.Map;
 import java.util.Optional;
 
@@ -55,5 +57,15 @@ final class ChannelCalls {
         }
         connection.channelSettings().setCredentials(step.channel(), credentials.get());
         return Optional.empty();
+    }
+
+    static void replaceChannels(ServerWriter connection, ChannelStep.ReplaceChannels step) throws ServerException {
+        for (ReplicationChannel channel : connection.readStatus().channels()) {
+            connection.stopReplication(channel.name(), ReplicationThreads.BOTH);
+            connection.resetReplication(channel.name());
+        }
+        if (step.own().isPresent()) {
+            connection.channelSettings().create(step.own().get());
+        }
     }
 }

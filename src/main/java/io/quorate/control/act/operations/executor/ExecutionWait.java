@@ -56,7 +56,7 @@ final class ExecutionWait {
     }
 
     /** Waits until the step's GTID set is executed. Returns why it was not; empty on success. */
-    Optional<String> await(Step.AwaitExecuted step) throws ServerException {
+    Optional<String> await(Step.AwaitExecuted step, LoginRetry.Hook login) throws ServerException {
         Duration remainingTime = step.timeout();
         int disconnectedSlices = 0;
         while (!connection.awaitExecuted(step.set(), CallDeadline.shorter(remainingTime, SLICE))) {
@@ -69,6 +69,9 @@ final class ExecutionWait {
                 return reason;
             }
             ReplicationStatus status = connection.readStatus();
+            if (login.retryIfDenied(status)) {
+                continue;
+            }
             // Give up early only with a single channel. With several, a broken channel may not be the channel that
             // delivers the GTID set.
             if (status.channels().size() == 1) {

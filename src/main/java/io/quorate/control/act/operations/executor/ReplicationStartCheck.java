@@ -43,7 +43,7 @@ final class ReplicationStartCheck {
     }
 
     /** Returns why the replica is not replicating; empty if it is. */
-    Optional<String> await(Step.AwaitReplicating step) throws ServerException {
+    Optional<String> await(Step.AwaitReplicating step, LoginRetry.Hook login) throws ServerException {
         Deadline deadline = tasks.deadline(step.timeout());
         int failedPings = 0;
         for (int polls = 1; ; polls++) {
@@ -51,6 +51,9 @@ final class ReplicationStartCheck {
             Optional<ReplicationChannel> channel = status.channel(step.channel());
             if (channel.filter(ReplicationStartCheck::isConnectedAndAccepted).isPresent()) {
                 return awaitFirstTransaction(step, status, channel.get());
+            }
+            if (login.retryIfDenied(status)) {
+                continue;
             }
             Optional<String> threadError = channel.flatMap(StepCalls::threadError);
             if (threadError.isPresent() || deadline.isExpired()) {

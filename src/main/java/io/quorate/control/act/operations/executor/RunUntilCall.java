@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -34,7 +35,8 @@ final class RunUntilCall {
      * <p>When it returns a reason, both replication threads have been stopped. However, if {@code reasonToStop} ends
      * the wait and the SQL thread has made no progress for {@code STALL_TIMEOUT}, only the I/O thread is stopped.
      */
-    Optional<String> run(Step.RunUntil step, BinlogCoordinates targetCoordinates) throws ServerException {
+    Optional<String> run(Step.RunUntil step, BinlogCoordinates targetCoordinates, LoginRetry.Hook login)
+            throws ServerException {
         if (hasReached(readExecutedCoordinates(step), targetCoordinates)) {
             return Optional.empty();
         }
@@ -43,13 +45,17 @@ final class RunUntilCall {
         Optional<BinlogCoordinates> lastCoordinates = Optional.empty();
         Deadline stallDeadline = tasks.deadline(STALL_TIMEOUT);
         while (true) {
-            Optional<ReplicationChannel> channel = connection.readStatus().channel(step.channel());
+            ReplicationStatus status = connection.readStatus();
+            Optional<ReplicationChannel> channel = status.channel(step.channel());
             if (!lastCoordinates.equals(channel.map(ReplicationChannel::executedCoordinates))) {
                 lastCoordinates = channel.map(ReplicationChannel::executedCoordinates);
                 stallDeadline = tasks.deadline(STALL_TIMEOUT);
             }
             if (hasReached(channel.map(ReplicationChannel::executedCoordinates), targetCoordinates)) {
                 return Optional.empty();
+            }
+            if (login.retryIfDenied(status)) {
+                continue;
             }
             Optional<String> failureReason = channel.isEmpty()
                     ? Optional.of("it no longer has a source")

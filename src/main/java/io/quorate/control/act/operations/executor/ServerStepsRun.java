@@ -155,7 +155,7 @@ final class ServerStepsRun {
                     .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
                             ? new StepOutcome.RejectedByGuard(reason)
                             : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
-                    .orElseGet(StepOutcome::succeeded);
+                    .orElseGet(() -> new StepOutcome.Succeeded(calls.note()));
         } catch (ServerException e) {
             Optional<String> rejection = e.isNotAdmitted() ? context.guard().rejectionReason() : Optional.empty();
             if (rejection.isPresent()) {

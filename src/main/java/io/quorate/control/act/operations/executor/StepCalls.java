@@ -16,6 +16,7 @@ import io.quorate.control.act.operations.plan.Correlate;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ReturnToSource;
+import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.pseudogtid.Correlation;
@@ -46,6 +47,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final Supplier<Optional<String>> reasonNotToSetReadOnly;
     private final Runnable forbidRollback;
     private boolean wasRejectedByGuard;
+    private String note = "";
 
     /**
      * @param connection the connection to the server of the step
@@ -71,6 +73,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         this.results = context.results();
         this.stateStore = context.stateStore();
         this.eraser = context.eraser();
+    }
+
+    /** What the call did beyond its step's description; usually empty. */
+    String note() {
+        return note;
     }
 
     /** Whether the guard stopped the call. */
@@ -137,12 +144,53 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call awaitExecuted(Step.AwaitExecuted step) {
-        return () -> new ExecutionWait(connection, reasonToStopWaiting).await(step);
+        Wait wait = login -> new ExecutionWait(connection, reasonToStopWaiting).await(step, login);
+        Step previous = stepBefore(step).orElse(step);
+        if (previous instanceof ChannelStep.StartUntilGtids start) {
+            return withLoginRetry(start.channel(), startUntilGtids(start), wait);
+        }
+        // Any other wait may be for a replica whose I/O thread must stay stopped.
+        return previous instanceof Step.StartReplication start && start.threads() == Step.Threads.BOTH
+                ? withLoginRetry(start.channel(), start(start), wait)
+                : () -> wait.run(LoginRetry.Hook.NONE);
+    }
+
+    private interface Wait {
+        Optional<String> run(LoginRetry.Hook login) throws ServerException;
+    }
+
+    private Call withLoginRetry(String channel, Call start, Wait wait) {
+        return () -> {
+            LoginRetry retry = new LoginRetry(connection, channel, start, this::askGuardAgain);
+            Optional<String> failure = wait.run(retry::retryIfDenied);
+            note = retry.result();
+            return failure.map(reason -> note.isEmpty() ? reason : reason + "; " + note);
+        };
+    }
+
+    /** The step of the same server that the plan has just before this one. */
+    private Optional<Step> stepBefore(Step step) {
+        return context.plan().stages().stream()
+                .flatMap(stage -> stage.stepsPerServer().stream())
+                .map(ServerSteps::steps)
+                .filter(steps -> steps.indexOf(step) > 0)
+                .map(steps -> steps.get(steps.indexOf(step) - 1))
+                .findFirst();
     }
 
     @Override
     public Call awaitReplicating(Step.AwaitReplicating step) {
-        return () -> new ReplicationStartCheck(connections, connection, tasks).await(step);
+        boolean sourceMayHang = stepBefore(step)
+                .filter(previous -> previous instanceof Step.StartReplication start && start.sourceMayHang())
+                .isPresent();
+        Call start = start(
+                sourceMayHang
+                        ? Step.StartReplication.withShortNetTimeout(step.key(), step.channel())
+                        : new Step.StartReplication(step.key(), step.channel(), Step.Threads.BOTH));
+        return withLoginRetry(
+                step.channel(),
+                start,
+                login -> new ReplicationStartCheck(connections, connection, tasks).await(step, login));
     }
 
     @Override
@@ -216,7 +264,12 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             Optional<BinlogCoordinates> until = results.resolve(step.until());
             return until.isEmpty()
                     ? SourceChangeCalls.unknownCoordinatesError(step.until())
-                    : new RunUntilCall(connection, tasks, reasonToStopWaiting).run(step, until.get());
+                    : withLoginRetry(
+                                    step.channel(),
+                                    statement(() -> connection.startUntil(step.channel(), until.get())),
+                                    login -> new RunUntilCall(connection, tasks, reasonToStopWaiting)
+                                            .run(step, until.get(), login))
+                            .run();
         };
     }
 
@@ -496,6 +549,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call renewAccount(ChannelStep.RenewAccount step) {
         return () -> ChannelCalls.renewAccount(connection, step);
+    }
+
+    @Override
+    public Call replaceChannels(ChannelStep.ReplaceChannels step) {
+        return statement(() -> ChannelCalls.replaceChannels(connection, step));
     }
 
     static ReplicationThreads threads(Step.Threads threads) {

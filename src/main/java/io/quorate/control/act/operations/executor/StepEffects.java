@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.BinlogStep;
+import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
@@ -25,6 +26,7 @@ final class StepEffects {
                 || step instanceof Step.StartReplication
                 || step instanceof Step.ChangeSource
                 || step instanceof Step.CopyAccount
+                || step instanceof ChannelStep.ReplaceChannels
                 || step instanceof Step.ResetReplication
                 || step instanceof Step.SetReadOnly
                 || step instanceof Step.SetSemiSync

@@ -5,8 +5,12 @@ import java.util.Optional;
 /** How one step ended. */
 public sealed interface StepOutcome {
 
-    /** The step succeeded. */
-    record Succeeded() implements StepOutcome {}
+    /**
+     * The step succeeded.
+     *
+     * @param note what the step had to do beyond its description; usually empty
+     */
+    record Succeeded(String note) implements StepOutcome {}
 
     /**
      * The step failed, or its result is unknown.
@@ -25,7 +29,7 @@ public sealed interface StepOutcome {
     record RejectedByGuard(String reason) implements StepOutcome {}
 
     static StepOutcome succeeded() {
-        return new Succeeded();
+        return new Succeeded("");
     }
 
     default boolean isSuccessful() {

@@ -10,8 +10,9 @@ public record StepReport(Step step, Instant startedAt, Duration duration, StepOu
     /** Returns a line such as {@code db2:3306: stop replication: 3 ms} or {@code …: failed after 3 ms: reason}. */
     public String describe() {
         String prefix = step.key() + ": " + step.describe();
-        if (outcome.isSuccessful()) {
-            return prefix + ": " + duration.toMillis() + " ms";
+        if (outcome instanceof StepOutcome.Succeeded succeeded) {
+            return prefix + ": " + duration.toMillis() + " ms"
+                    + (succeeded.note().isEmpty() ? "" : "; " + succeeded.note());
         }
         String unknownEffectNote = outcome.isEffectUnknown() ? "; it may still have taken effect" : "";
         return prefix

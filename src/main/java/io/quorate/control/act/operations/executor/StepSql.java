@@ -121,9 +121,10 @@ final class StepSql implements Step.Visitor<List<String>> {
     public List<String> copyAccount(Step.CopyAccount step) {
         ReplicationCredentials placeholderCredentials =
                 ReplicationCredentials.of("<account of " + step.accountSource() + ">", Secret.of("<hidden>"));
-        return List.of(
-                sql.copyOptions(step.channel(), step.accountSource()),
-                sql.setCredentials(step.channel(), placeholderCredentials));
+        String account = sql.setCredentials(step.channel(), placeholderCredentials);
+        return step.copiesOptions()
+                ? List.of(sql.copyOptions(step.channel(), step.accountSource()), account)
+                : List.of(account);
     }
 
     @Override
@@ -306,5 +307,12 @@ final class StepSql implements Step.Visitor<List<String>> {
     public List<String> renewAccount(ChannelStep.RenewAccount step) {
         String account = sql.setAccount(step.channel());
         return step.disablesTls() ? List.of(sql.disableTls(step.channel()), account) : List.of(account);
+    }
+
+    @Override
+    public List<String> replaceChannels(ChannelStep.ReplaceChannels step) {
+        List<String> statements = new ArrayList<>(List.of(sql.resetReplication("<each channel of the donor>")));
+        step.own().map(sql::restoreChannel).ifPresent(statements::addAll);
+        return statements;
     }
 }

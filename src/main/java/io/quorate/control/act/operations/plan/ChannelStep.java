@@ -1,8 +1,10 @@
 package io.quorate.control.act.operations.plan;
 
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A step that adjusts or checks a replication channel without changing its source. */
 public sealed interface ChannelStep extends Step {
@@ -65,6 +67,24 @@ public sealed interface ChannelStep extends Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.renewAccount(this);
+        }
+    }
+
+    /**
+     * Removes the channels that a copy has brought from its donor, with their relay logs.
+     *
+     * @param own the channel that the server had before the copy, which is created again without a source or an account
+     */
+    record ReplaceChannels(InstanceKey key, Optional<ChannelSetup> own) implements ChannelStep {
+        @Override
+        public String describe() {
+            return "remove the donor's replication channels"
+                    + (own.isPresent() ? ", and restore its own with its options and filters" : "");
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.replaceChannels(this);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -21,6 +22,7 @@ import java.util.Set;
  *     since
  * @param failoverStartedAt for an operation that rejoins a server, the start time of the failover that left the server
  *     out of its cluster
+ * @param ownChannel the channel to restore on the server of a copy, or of a rejoin after a failed copy
  */
 public record PlanContext(
         Topology topology,
@@ -28,10 +30,22 @@ public record PlanContext(
         Instant now,
         EquivalentCoordinates equivalentCoordinates,
         Set<InstanceKey> offlineModeServers,
-        Optional<Instant> failoverStartedAt) {
+        Optional<Instant> failoverStartedAt,
+        Optional<ChannelSetup> ownChannel) {
 
     public PlanContext {
         offlineModeServers = Set.copyOf(offlineModeServers);
+    }
+
+    /** Creates a context without a channel to restore. */
+    public PlanContext(
+            Topology topology,
+            OperationPolicy policy,
+            Instant now,
+            EquivalentCoordinates equivalentCoordinates,
+            Set<InstanceKey> offlineModeServers,
+            Optional<Instant> failoverStartedAt) {
+        this(topology, policy, now, equivalentCoordinates, offlineModeServers, failoverStartedAt, Optional.empty());
     }
 
     /** Creates a context without servers in offline mode. */

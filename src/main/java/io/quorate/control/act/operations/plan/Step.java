@@ -112,6 +112,8 @@ public sealed interface Step
 
         T renewAccount(ChannelStep.RenewAccount step);
 
+        T replaceChannels(ChannelStep.ReplaceChannels step);
+
         T startUntilGtids(ChannelStep.StartUntilGtids step);
 
         T compareWithSource(ChannelStep.CompareWithSource step);

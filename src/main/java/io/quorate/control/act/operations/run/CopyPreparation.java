@@ -12,6 +12,7 @@ import io.quorate.control.act.operations.plan.provision.ErasePermit;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -140,7 +141,8 @@ record CopyPreparation(
                 operation.options(),
                 gate.permit(),
                 gate.source(),
-                principal);
+                principal,
+                gate.planned().context().ownChannel().map(ChannelSetup::withoutOmissions));
     }
 
     /** Returns why the server must not be attached. */

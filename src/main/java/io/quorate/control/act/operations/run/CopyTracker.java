@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.CloneStep;
@@ -13,13 +14,18 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.AttachAfterCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -115,6 +121,30 @@ final class CopyTracker {
 
     private Map<String, String> storedTags() {
         return services.log().state().metadata().tags().getOrDefault(server(), new TreeMap<>());
+    }
+
+    /**
+     * The channel that the operation's server must have afterwards. Once a copy has begun, only its record knows that,
+     * because the server may have the donor's channel. Blocks.
+     */
+    Optional<ChannelSetup> readOwnChannel(Topology topology, ServerConnections connections) throws ServerException {
+        if (operation.rejoiningServer().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<PendingCopy> earlier = PendingCopy.inTags(storedTags());
+        if (earlier.isPresent() || !(operation instanceof Provisioning)) {
+            return earlier.flatMap(copy -> copy.request().ownChannel());
+        }
+        Optional<ReplicationChannel> channel = topology.member(server())
+                .filter(Member::isLastCheckValid)
+                .flatMap(Member::instance)
+                .flatMap(Instance::channel);
+        return channel.isEmpty()
+                ? Optional.empty()
+                : connections
+                        .to(server())
+                        .channelSettings()
+                        .readSetup(channel.get().name());
     }
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */

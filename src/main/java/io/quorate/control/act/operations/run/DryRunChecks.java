@@ -39,8 +39,11 @@ final class DryRunChecks {
             ChannelStep.SetDelay.class,
             ChannelStep.RenewAccount.class);
 
-    private static final List<Class<? extends Step>> RELOAD_STEPS =
-            List.of(Step.ResetReplication.class, BinlogStep.FlushBinaryLogs.class, BinlogStep.RemoveErrantGtids.class);
+    private static final List<Class<? extends Step>> RELOAD_STEPS = List.of(
+            Step.ResetReplication.class,
+            ChannelStep.ReplaceChannels.class,
+            BinlogStep.FlushBinaryLogs.class,
+            BinlogStep.RemoveErrantGtids.class);
 
     private final Topology topology;
     private final ServerConnections connections;

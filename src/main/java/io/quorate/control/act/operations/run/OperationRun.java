@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
@@ -25,6 +26,7 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.move.Compatibility;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -68,6 +70,7 @@ final class OperationRun {
     private final RequestDeduplicator deduplicator;
     private final CopyTracker copyTracker;
     private volatile boolean hasEnded;
+    private volatile Optional<ChannelSetup> ownChannel = Optional.empty();
     private volatile StepGuard precedence = () -> Optional.of("the operation is still being planned");
 
     /**
@@ -228,6 +231,14 @@ final class OperationRun {
     }
 
     private PlanningResult plan(Topology probedTopology, OperationScope scope) {
+        try {
+            ownChannel = copyTracker.readOwnChannel(probedTopology, connections);
+        } catch (ServerException e) {
+            return new Refusal(
+                    RefusalCode.UNREACHABLE,
+                    "the settings of the server's replication channel cannot be read: " + e.getMessage(),
+                    "nothing was deleted; check that server, then retry");
+        }
         return operation
                 .plan(contextOf(probedTopology))
                 .<PlanningResult>fold(ready -> AccountCheck.check(ready, probedTopology), refusal -> refusal)
@@ -241,7 +252,8 @@ final class OperationRun {
                 tasks.instant(),
                 services.equivalences(),
                 rejoiningServersInOfflineMode(),
-                failoverStartTime());
+                failoverStartTime(),
+                ownChannel);
     }
 
     private Optional<Instant> failoverStartTime() {

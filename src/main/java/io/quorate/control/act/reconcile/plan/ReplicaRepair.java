@@ -192,7 +192,7 @@ public record ReplicaRepair(
                 stopped.lastingSqlError()
                         .map(ReplicaRepair::lasting)
                         .or(() -> checkIoError(topology, replica))
-                        .or(() -> stopped.isIoStopped() || discardsRelayLogs
+                        .or(() -> stopped.needsIoStart() || discardsRelayLogs
                                 ? checkSource(topology, member)
                                 : Optional.empty())
                         .or(() -> discardsRelayLogs

@@ -35,9 +35,9 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
         return new StoppedThreads(replica.channel().orElseThrow(), replica.uptime());
     }
 
-    /** Empty if the SQL thread runs, and the I/O thread runs or is connecting. */
+    /** Empty if the SQL thread runs, and the I/O thread runs or is connecting with an account that was not denied. */
     Optional<Threads> threads() {
-        if (isIoStopped()) {
+        if (needsIoStart()) {
             return Optional.of(isSqlStopped() ? Threads.BOTH : Threads.IO);
         }
         return isSqlStopped() ? Optional.of(Threads.SQL) : Optional.empty();
@@ -45,6 +45,11 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
 
     boolean isIoStopped() {
         return channel.ioThread() == ThreadState.STOPPED;
+    }
+
+    /** A start tries the configured account if the source denies the channel's own. */
+    boolean needsIoStart() {
+        return isIoStopped() || channel.isDenied();
     }
 
     boolean isSqlStopped() {
@@ -93,6 +98,7 @@ record StoppedThreads(ReplicationChannel channel, Duration uptime) {
         if (!isIoStopped()
                 || !error.isPresent()
                 || error.isLostConnection()
+                || error.isAccessDenied()
                 || TRANSIENT_LOGIN_ERRORS.contains(error.number())) {
             return Optional.empty();
         }

@@ -28,7 +28,8 @@ class ReplicationStartCheckTest {
 
     private Optional<String> runCheck(Step.AwaitReplicating step) throws ServerException {
         try (ServerConnections connections = new ServerConnections(servers)) {
-            return new ReplicationStartCheck(connections, connections.to(REPLICA), new ManualTasks()).await(step);
+            return new ReplicationStartCheck(connections, connections.to(REPLICA), new ManualTasks())
+                    .await(step, LoginRetry.Hook.NONE);
         }
     }
 

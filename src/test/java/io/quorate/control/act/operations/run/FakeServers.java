@@ -20,6 +20,7 @@ import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -417,6 +418,16 @@ public final class FakeServers implements ServerGateways {
                 @Override
                 public void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
                     server.beginCall("copyOptions");
+                }
+
+                @Override
+                public Optional<ChannelSetup> readSetup(String channel) {
+                    return Optional.empty();
+                }
+
+                @Override
+                public void create(ChannelSetup setup) throws ServerException {
+                    server.beginCall("createChannel");
                 }
             };
         }

@@ -169,11 +169,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
 
     private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
         Optional<Replica> replicaWithAccount = replicaWithAccount(planContext);
-        String channel = Replica.of(pair.rejoiningServer())
-                .value()
-                .or(() -> replicaWithAccount)
-                .map(replica -> replica.channel().name())
-                .orElse("");
+        RejoinChannel channel = RejoinChannel.of(pair, replicaWithAccount, planContext);
         return new PlanningResult.Ready(
                 new Plan(stages(
                         pair,
@@ -188,18 +184,18 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
     /**
      * Builds the stages that attach the server to the successor.
      *
-     * @param replicaWithAccount the replica to copy the replication account from; if empty, the server's own
-     *     credentials are used
+     * @param replicaWithAccount a running replica of the successor
      * @param isCloned whether a copy has replaced the server's data since it was probed
      * @param awaitsSource false if the source's commits may be waiting for this server
      */
     public List<Stage> stages(
             RejoinServers pair,
-            String channel,
+            RejoinChannel rejoinChannel,
             Optional<Replica> replicaWithAccount,
             boolean isCloned,
             boolean awaitsSource,
             PlanContext planContext) {
+        String channel = rejoinChannel.name();
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(
                 server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
@@ -207,7 +203,9 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             // The restart may have enabled semi-sync and started the applier, which could then not be stopped.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
-        steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
+        rejoinChannel
+                .namesToStop()
+                .forEach(name -> steps.add(new Step.StopReplication(server, name, Step.Threads.BOTH)));
         List<ScheduledEvents.Name> events = eventsToDisable(pair, replicaWithAccount, planContext);
         if (!events.isEmpty()) {
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
@@ -217,11 +215,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             steps.add(new Step.AwaitSourceCatchUp(
                     server, below, planContext.policy().replicaTimeout()));
         }
-        replicaWithAccount.ifPresent(sibling -> steps.add(new Step.CopyAccount(
-                server, channel, sibling.key(), sibling.channel().name())));
-        if (replicaWithAccount.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
-            steps.add(new ChannelStep.RenewAccount(server, channel, mustDisableTls(pair)));
-        }
+        steps.addAll(rejoinChannel.steps());
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             steps.add(new BinlogStep.SetSlavePosFromBinlog(server));
         }
@@ -283,19 +277,6 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                 .executed()
                 .flatMap(held ->
                         planContext.member(server).flatMap(member -> CutBinaryLog.transactionsToFetch(member, held)));
-    }
-
-    /**
-     * Whether a new channel must disable TLS because the successor does not offer it. From MariaDB 11.4 on, a new
-     * channel requires TLS by default. An existing channel keeps its configured TLS setting.
-     */
-    private static boolean mustDisableTls(RejoinServers pair) {
-        return pair.rejoiningServer().channels().isEmpty()
-                && pair.successor()
-                        .settings()
-                        .value("have_ssl")
-                        .filter(value -> !value.equals("YES"))
-                        .isPresent();
     }
 
     /**

@@ -14,6 +14,7 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.move.Rejoin.RejoinServers;
+import io.quorate.control.act.operations.plan.move.RejoinChannel;
 import io.quorate.control.act.operations.plan.move.RejoinChecks;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
@@ -200,14 +201,12 @@ record CloneRejoin(Rejoin rejoin) {
 
     private List<Stage> attachStages(
             RejoinServers pair, Instance donor, boolean awaitsSource, PlanContext planContext) {
-        // After the clone, the server has the donor's channel and the same credentials as the successor. The remaining
-        // stages are therefore planned with the successor's probed state in place of the cloned server's.
+        // After the clone, the server has the same data as the successor. The remaining stages are therefore planned
+        // with
+        // the successor's probed state in place of the cloned server's.
         Optional<Replica> accountSource = rejoin.replicaWithAccount(planContext);
-        String channel = Replica.of(donor)
-                .value()
-                .or(() -> accountSource)
-                .map(replica -> replica.channel().name())
-                .orElse("");
+        RejoinChannel channel =
+                RejoinChannel.afterCopy(rejoin.server(), donor, pair.successor(), accountSource, planContext);
         RejoinServers afterClone = new RejoinServers(pair.successor(), pair.successor(), pair.positioning());
         return rejoin.stages(afterClone, channel, accountSource, /* isCloned= */ true, awaitsSource, planContext);
     }
@@ -236,6 +235,8 @@ record CloneRejoin(Rejoin rejoin) {
         }
         risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
                 + " soon as it is reachable");
+        risks.addAll(new RoleChanges(pair.rejoiningServer(), donor, planContext)
+                .describe(rejoin.replicaWithAccount(planContext)));
         return risks;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.plan.provision;
 
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -8,9 +9,12 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -44,12 +48,15 @@ public record PendingCopy(
     public static final int MAX_ATTEMPTS = 3;
 
     private static final int MAX_ERROR_LENGTH = 500;
+    private static final String OPTION_PREFIX = "option.";
+    private static final String FILTER_PREFIX = "filter.";
 
     /**
      * @param followsPrimary whether {@code below} was the primary, so that its successor takes its place
      * @param permit empty in a record that an earlier release wrote. Such a copy may be finished, but not started again.
      * @param source empty if {@code permit} is
      * @param principal whose rights a further attempt needs; empty if Quorate itself asked for the copy
+     * @param ownChannel the server's channel before the copy; empty if it had none
      */
     public record Request(
             String id,
@@ -59,7 +66,22 @@ public record PendingCopy(
             CopyOptions options,
             Optional<ErasePermit> permit,
             Optional<CopySource> source,
-            String principal) {}
+            String principal,
+            Optional<ChannelSetup> ownChannel) {
+
+        /** For a server that had no channel. */
+        public Request(
+                String id,
+                Instant startedAt,
+                InstanceKey below,
+                boolean followsPrimary,
+                CopyOptions options,
+                Optional<ErasePermit> permit,
+                Optional<CopySource> source,
+                String principal) {
+            this(id, startedAt, below, followsPrimary, options, permit, source, principal, Optional.empty());
+        }
+    }
 
     /** The lower-case names are stored. */
     public enum Phase {
@@ -158,6 +180,12 @@ public record PendingCopy(
             fields.put("sourceStarted", source.startedAt());
         });
         fields.put("principal", request.principal());
+        request.ownChannel().ifPresent(channel -> {
+            fields.put("hadChannel", true);
+            fields.put("channel", channel.name());
+            channel.options().forEach((name, value) -> fields.put(OPTION_PREFIX + name, value));
+            channel.filters().forEach((name, value) -> fields.put(FILTER_PREFIX + name, value));
+        });
         return fields.entrySet().stream()
                 .filter(field ->
                         !field.getValue().equals("") && !field.getValue().equals(false))
@@ -212,7 +240,13 @@ public record PendingCopy(
                                         Long.parseLong(id),
                                         fields.getOrDefault("sourceUuid", ""),
                                         Instant.parse(fields.getOrDefault("sourceStarted", "")))),
-                        fields.getOrDefault("principal", "")),
+                        fields.getOrDefault("principal", ""),
+                        Optional.of(new ChannelSetup(
+                                        fields.getOrDefault("channel", ""),
+                                        withPrefix(fields, OPTION_PREFIX),
+                                        withPrefix(fields, FILTER_PREFIX),
+                                        List.of()))
+                                .filter(channel -> Boolean.parseBoolean(fields.get("hadChannel")))),
                 donor,
                 Integer.parseInt(fields.getOrDefault("attempt", "")),
                 fields.getOrDefault("baseline", ""),
@@ -220,6 +254,16 @@ public record PendingCopy(
                 Phase.valueOf(fields.getOrDefault("phase", "").toUpperCase(Locale.ROOT)),
                 Integer.parseInt(fields.getOrDefault("percent", "")),
                 fields.getOrDefault("error", ""));
+    }
+
+    private static SortedMap<String, String> withPrefix(Map<String, String> fields, String prefix) {
+        SortedMap<String, String> found = new TreeMap<>();
+        fields.forEach((name, value) -> {
+            if (name.startsWith(prefix) && !value.isEmpty()) {
+                found.put(name.substring(prefix.length()), value);
+            }
+        });
+        return found;
     }
 
     private static InstanceKey key(String text) {

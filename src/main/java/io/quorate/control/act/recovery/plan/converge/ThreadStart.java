@@ -23,6 +23,14 @@ record ThreadStart(ConvergenceInput input) {
         boolean isBack = isPreviousSource(channel.source());
         boolean startsIo = wanted.io() && channel.ioThread() == ThreadState.STOPPED;
         boolean startsSql = wanted.sql() && channel.sqlThread() == ThreadState.STOPPED;
+        if (!startsIo
+                && !startsSql
+                && channel.isDenied()
+                && wanted.equals(ServerIntent.Threads.BOTH)
+                && channel.source().equals(input.wantedSource())) {
+            // The check tries the configured account.
+            return Run.of(List.of(awaitReplicating(channel.name())), /* isLast= */ true);
+        }
         if (!startsIo && !startsSql) {
             return isBack || !wanted.io() || channel.ioThread().isRunning()
                     ? new Done()
@@ -72,12 +80,16 @@ record ThreadStart(ConvergenceInput input) {
                 && wanted.equals(ServerIntent.Threads.BOTH)
                 && !(isBack && input.entry().kind() != RecoveryKind.TAKEOVER)
                 && input.others().probe(source).isPresent()) {
-            steps.add(new Step.AwaitReplicating(
-                    key,
-                    channel,
-                    input.policy().otherFailures().operationPolicy().replicaTimeout()));
+            steps.add(awaitReplicating(channel));
         }
         return Run.of(steps, isBack || input.isInRecovery());
+    }
+
+    private Step awaitReplicating(String channel) {
+        return new Step.AwaitReplicating(
+                input.key(),
+                channel,
+                input.policy().otherFailures().operationPolicy().replicaTimeout());
     }
 
     /** A failover starts both threads of a repointed replica, unless an operator had stopped its I/O thread. */

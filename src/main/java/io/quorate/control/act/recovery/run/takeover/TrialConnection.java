@@ -19,6 +19,7 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationError;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -76,7 +77,7 @@ final class TrialConnection {
                             () -> services.log().leadership().isLeader()
                                             && Claims.recoveryOn(services.log().state(), primary)
                                                     .isEmpty()
-                                    ? server.tryConnecting(target, credentials.get(), options)
+                                    ? tryAccounts(server, target, credentials.get(), settings, options)
                                     : Optional.empty());
             if (trial.isEmpty()) {
                 return Optional.of(new PlanningResult.Refusal(
@@ -97,5 +98,29 @@ final class TrialConnection {
             LOG.warn("Could not test the replication connection from {} to {}: {}", primary, target, e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** A replica that is denied tries the configured accounts, so the trial does too. */
+    private static Optional<String> tryAccounts(
+            ServerWriter server,
+            InstanceKey target,
+            ReplicationCredentials first,
+            ChannelSettings settings,
+            Map<ChannelOption, String> options)
+            throws ServerException {
+        Optional<String> failure = server.tryConnecting(target, first, options);
+        if (isDenied(failure)) {
+            for (ReplicationCredentials account : settings.readConfiguredCredentials()) {
+                if (isDenied(failure) && !account.equals(first)) {
+                    failure = server.tryConnecting(target, account, options);
+                }
+            }
+        }
+        return failure;
+    }
+
+    private static boolean isDenied(Optional<String> failure) {
+        return failure.filter(reason -> reason.startsWith("error " + ReplicationError.ACCESS_DENIED + ":"))
+                .isPresent();
     }
 }

@@ -49,6 +49,19 @@ class RejoinTest {
     }
 
     @Test
+    void onlyAServerWithoutAChannelTakesTheOptionsOfASibling() {
+        String withChannel = """
+                db2 primary gtid=1-905
+                + db1 gtid=1-900 stopped
+                + db3 gtid=1-905
+                """;
+        assertThat(readyPlan(rejoin, TOPOLOGY).plan().steps())
+                .contains(new Step.CopyAccount(key("db1"), "", key("db3"), "", /* copiesOptions= */ true));
+        assertThat(readyPlan(rejoin, withChannel).plan().steps())
+                .contains(new Step.CopyAccount(key("db1"), "", key("db3"), "", /* copiesOptions= */ false));
+    }
+
+    @Test
     void changesOnlyTheRejoiningServerAndProbesTheSuccessorAndItsReplicas() {
         assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).serversToChange()).containsExactly(key("db1"));
         assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).serversToProbe()).contains(key("db2"), key("db3"));
@@ -68,7 +81,8 @@ class RejoinTest {
                 .endsWith(":906-907");
         assertThat(refusal.remedy())
                 .contains("quorate-client export-transactions db1:3306")
-                .contains("--clone");
+                .contains("quorate-client rebuild db1:3306 db2:3306 --erase")
+                .doesNotContain("--clone");
     }
 
     @Test

@@ -33,6 +33,7 @@ class CloneRejoinTest {
                    db1:3306: stop replication
                    db1:3306: read replication position
                    db1:3306: wait until db2:3306 has caught up with it (at most 10 s)
+                   db1:3306: remove the donor's replication channels
                    db1:3306: copy the replication account of db3:3306
                    db1:3306: replicate from db2:3306, by GTID
                    db1:3306: start replication

@@ -3,9 +3,13 @@ package io.quorate.control.act.operations.plan.provision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +42,26 @@ class PendingCopyTest {
     void keepsItsStoredForm() {
         assertThat(COPY.toTag()).isEqualTo(STORED);
         assertThat(PendingCopy.parse(STORED)).contains(COPY);
+    }
+
+    @Test
+    void storesTheChannelOfTheServer() {
+        String stored =
+                STORED + ";hadChannel:true;channel:a%3Bb;option.DELAY:3600;filter.REPLICATE_WILD_DO_TABLE:app%25.%25";
+
+        PendingCopy copy = PendingCopy.parse(stored).orElseThrow();
+
+        assertThat(copy.request().ownChannel())
+                .contains(new ChannelSetup(
+                        "a;b",
+                        new TreeMap<>(Map.of("DELAY", "3600")),
+                        new TreeMap<>(Map.of("REPLICATE_WILD_DO_TABLE", "app%.%")),
+                        List.of()));
+        assertThat(copy.toTag()).isEqualTo(stored);
+        assertThat(PendingCopy.parse(STORED + ";hadChannel:true")
+                        .flatMap(other -> other.request().ownChannel())
+                        .map(ChannelSetup::name))
+                .contains("");
     }
 
     @Test

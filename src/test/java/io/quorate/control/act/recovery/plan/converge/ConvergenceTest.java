@@ -67,6 +67,16 @@ class ConvergenceTest {
     }
 
     @Test
+    void aDeniedReplicaIsCheckedAgainBecauseTheCheckTriesTheConfiguredAccount() {
+        assertThat(next("db1 primary;+ db3 io-error=1045", ROLLBACK))
+                .isInstanceOfSatisfying(
+                        NextAction.Run.class,
+                        run -> assertThat(run.plan().steps())
+                                .singleElement()
+                                .isInstanceOf(Step.AwaitReplicating.class));
+    }
+
+    @Test
     void anotherServerAtTheAddressIsLeftAlone() {
         String topology = "db1 primary\n+ db2\n+ db3 stopped";
         Instance other = Topologies.parse(topology)
