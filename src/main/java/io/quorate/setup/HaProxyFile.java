@@ -34,9 +34,6 @@ public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
     private static final int CONNECTIONS_PER_CLUSTER = 8000;
     private static final int CONNECTIONS_FOR_QUORATE = 200;
 
-    /** Each connection needs two file descriptors, and HAProxy does not start if systemd's default limit is too low. */
-    private static final int MAX_CONNECTIONS = 200_000;
-
     private static final int SPARE_SERVERS = 16;
 
     public String text() {
@@ -59,6 +56,8 @@ public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
                   lua-load-per-thread /etc/haproxy/haproxy-hold.lua
                   # More than the sum of the sections' limits, so that Quorate can always connect.
                   maxconn %2$d
+                  # Otherwise HAProxy does not start or reload if it may not open two files for each of those connections.
+                  no strict-limits
 
                 %3$s\
                   log global
@@ -83,7 +82,7 @@ public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
                                 "# Routes application traffic for the cluster \"%s\": writes on port %d, reads on port %d."
                                         .formatted(cluster.alias(), cluster.number(), cluster.number() + 1))
                         .collect(Collectors.joining("\n")),
-                Math.min(MAX_CONNECTIONS, CONNECTIONS_PER_CLUSTER * clusters.size()) + CONNECTIONS_FOR_QUORATE,
+                CONNECTIONS_PER_CLUSTER * clusters.size() + CONNECTIONS_FOR_QUORATE,
                 DEFAULTS,
                 RUNTIME_API_PORT,
                 "{ src " + String.join(" ", access.addresses()) + " }" + (access.isChosen() ? CHOSEN_MARK : ""),
