@@ -2,7 +2,6 @@ package io.quorate.app.cluster;
 
 import static io.quorate.app.cluster.ProductionHosts.NODES;
 import static io.quorate.app.cluster.ProductionHosts.PROXY;
-import static io.quorate.app.cluster.ProductionHosts.SERVERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,6 +29,11 @@ import java.util.stream.Stream;
 /** One event of the {@link ProductionSoak}, judged by an application that writes through the proxy. */
 final class ProductionRound {
 
+    /** @param port the proxy's port for writes */
+    record Cluster(String alias, List<String> servers, int port) {
+        static final Cluster SHOP = new Cluster("shop", ProductionHosts.SERVERS, 3306);
+    }
+
     /** From the moment at which it is provably safe to take writes. */
     private static final Duration RESUME_LIMIT = Duration.ofSeconds(30);
 
@@ -38,17 +42,21 @@ final class ProductionRound {
     private static final int CLIENTS = 8;
 
     private final ProductionHosts hosts;
+    private final Cluster cluster;
+    private final List<String> servers;
     private final Random random;
     private final String primary;
     private final String replica;
     private String help = "";
 
-    ProductionRound(ProductionHosts hosts, Random random) {
+    ProductionRound(ProductionHosts hosts, Cluster cluster, Random random) {
+        this.cluster = cluster;
+        this.servers = cluster.servers();
         this.hosts = hosts;
         this.random = random;
         this.primary = onlyWritableServer();
         this.replica =
-                SERVERS.stream().filter(name -> !name.equals(primary)).toList().get(random.nextInt(2));
+                servers.stream().filter(name -> !name.equals(primary)).toList().get(random.nextInt(2));
     }
 
     /** Returns a line for the report. */
@@ -56,7 +64,7 @@ final class ProductionRound {
         ProxiedLoad.prepare(hosts.server(primary));
         Duration wait;
         try (ProxiedLoad load =
-                ProxiedLoad.connectingPerTransaction(new InstanceKey(hosts.address(PROXY), 3306), CLIENTS)) {
+                ProxiedLoad.connectingPerTransaction(new InstanceKey(hosts.address(PROXY), cluster.port()), CLIENTS)) {
             awaitWrites(load);
             Thread.sleep(500 + random.nextInt(2_000));
             wait = cause(event, load);
@@ -70,7 +78,7 @@ final class ProductionRound {
         }
         await("equal tables")
                 .atMost(RETURN_LIMIT)
-                .until(() -> SERVERS.stream()
+                .until(() -> servers.stream()
                                 .map(name -> hosts.server(name)
                                         .queryColumn("CHECKSUM TABLE " + ProxiedLoad.TABLE, "Checksum"))
                                 .distinct()
@@ -145,7 +153,7 @@ final class ProductionRound {
     private void routeToReplicas(String change) {
         requireSuccess(hosts.runOn(
                 primary,
-                SERVERS.stream()
+                servers.stream()
                         .filter(name -> !name.equals(primary))
                         .map(name -> "ip route " + change + " blackhole " + hosts.address(name))
                         .collect(Collectors.joining(" && "))));
@@ -179,11 +187,11 @@ final class ProductionRound {
 
     private void loseSiteOf(String server) {
         hosts.server(server).pause();
-        hosts.crash(NODES.get(SERVERS.indexOf(server)));
+        hosts.crash(NODES.get(servers.indexOf(server)));
     }
 
     private List<String> everyHost() {
-        return shuffled(Stream.of(SERVERS, NODES, List.of(PROXY)).flatMap(List::stream));
+        return shuffled(Stream.of(servers, NODES, List.of(PROXY)).flatMap(List::stream));
     }
 
     private List<String> shuffled(Stream<String> names) {
@@ -200,7 +208,7 @@ final class ProductionRound {
     }
 
     /** Each client may still get one answer from before the event. */
-    private static Duration awaitWrites(ProxiedLoad load) {
+    static Duration awaitWrites(ProxiedLoad load) {
         long start = System.nanoTime();
         int count = load.acknowledgedCount();
         await("clients commit through the proxy")
@@ -225,8 +233,8 @@ final class ProductionRound {
                         .isPresent();
                 rebuildAsAdvised(errant.get());
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
-                    && replicatingCount() == SERVERS.size() - 1
-                    && client("readiness shop").status() == 0) {
+                    && replicatingCount() == servers.size() - 1
+                    && client("readiness " + cluster.alias()).status() == 0) {
                 help += findings.stream().anyMatch(ProductionRound::asksForReview) ? "; a recovery awaits review" : "";
                 return;
             }
@@ -252,7 +260,7 @@ final class ProductionRound {
     }
 
     private long replicatingCount() {
-        return SERVERS.stream()
+        return servers.stream()
                 .filter(name -> hosts.server(name).replication().isRunning())
                 .count();
     }
@@ -265,7 +273,7 @@ final class ProductionRound {
 
     private void rebuildAsAdvised(JsonNode finding) throws IOException, InterruptedException {
         String command = finding.findValue("command").asText();
-        String server = SERVERS.stream()
+        String server = servers.stream()
                 .filter(name -> command.contains(name + ".example.com"))
                 .findFirst()
                 .orElseThrow();
@@ -282,7 +290,7 @@ final class ProductionRound {
     }
 
     String status() {
-        return client("status").output() + client("why shop").output();
+        return client("status").output() + client("why " + cluster.alias()).output();
     }
 
     private Commands.Outcome client(String arguments) {
@@ -297,8 +305,8 @@ final class ProductionRound {
         assertThat(outcome.status()).as(outcome.output()).isZero();
     }
 
-    private String onlyWritableServer() {
-        List<String> writable = SERVERS.stream()
+    String onlyWritableServer() {
+        List<String> writable = servers.stream()
                 .filter(name -> {
                     SandboxServer server = hosts.server(name);
                     return server.isRunning() && !server.reportsReadOnly();

@@ -63,7 +63,7 @@ public final class ProductionSoak {
             Random random = new Random(seed);
             for (int done = 0; done < events.size(); done++) {
                 Event event = events.get(done);
-                ProductionRound round = new ProductionRound(hosts, random);
+                ProductionRound round = new ProductionRound(hosts, ProductionRound.Cluster.SHOP, random);
                 try {
                     report.accept("%4d  %-36s %s".formatted(done + 1, event, round.run(event)));
                 } catch (AssertionError | RuntimeException e) {
