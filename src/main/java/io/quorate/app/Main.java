@@ -14,6 +14,7 @@ import io.quorate.app.command.PrepareCommand;
 import io.quorate.app.command.ProxyConfigCommand;
 import io.quorate.app.command.RaftCommand;
 import io.quorate.app.command.RestoreCommand;
+import io.quorate.app.command.RotatePasswordCommand;
 import io.quorate.app.command.ServerCommand;
 import io.quorate.app.command.WarmUpCommand;
 import io.quorate.app.process.AkkaManifestLoader;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Command;
             InitCommand.class,
             PrepareCommand.class,
             ProxyConfigCommand.class,
+            RotatePasswordCommand.class,
             ServerCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -38,6 +38,8 @@ public enum ServerGrant {
             "CREATE, SELECT, INSERT, DELETE",
             "Write the canary's rows"),
     SHUTDOWN(Feature.RESTARTS, "SHUTDOWN", "", "Restart a server in a rolling restart"),
+    PASSWORD_HASHES(Feature.PASSWORDS, "SELECT", "", "Notice a changed password without a login"),
+    MARIADB_PASSWORD_HASHES(Feature.PASSWORDS, "", "SELECT", "Notice a changed password without a login"),
     SEMI_SYNC_PLUGINS(Feature.DURABILITY, "INSERT", "", "Install the semi-sync plugins"),
     WRITE_PROBE(
             Feature.WRITE_PROBE,
@@ -62,6 +64,7 @@ public enum ServerGrant {
         EVENTS,
         DRILLS,
         RESTARTS,
+        PASSWORDS,
         DURABILITY,
         WRITE_PROBE,
         RELAX_SYNCING,
@@ -153,6 +156,8 @@ public enum ServerGrant {
         return switch (this) {
             case PERFORMANCE_SCHEMA -> Scope.ofSchema("performance_schema");
             case STORED_ACCOUNT -> new Scope("mysql", "slave_master_info");
+            case PASSWORD_HASHES -> new Scope("mysql", "user");
+            case MARIADB_PASSWORD_HASHES -> new Scope("mysql", "global_priv");
             case SEMI_SYNC_PLUGINS, CLONE_PLUGIN -> new Scope("mysql", "plugin");
             case PSEUDO_GTID -> Scope.ofSchema("_pseudo_gtid_");
             case DRILL, WRITE_PROBE -> Scope.ofSchema(DEFAULT_SCHEMA);
@@ -171,7 +176,7 @@ public enum ServerGrant {
     /** The privileges, separated by commas, as that version names them. */
     public Optional<String> nameOn(ServerVersion version) {
         String names = version.isMariaDb() ? mariaDbNames : mySqlNames;
-        if (names.isEmpty() || !(version.isMariaDb() || existsInMySql(version))) {
+        if (names.isEmpty() || !(version.isMariaDb() ? existsInMariaDb(version) : existsInMySql(version))) {
             return Optional.empty();
         }
         boolean hasSplitSuper = version.isMariaDb() ? version.isAtLeast(10, 5, 0) : version.isAtLeast(8, 0, 0);
@@ -180,6 +185,10 @@ public enum ServerGrant {
         }
         return Optional.of(
                 this == DEFINER && !version.isMariaDb() && !version.isAtLeast(8, 2, 0) ? OLD_DEFINER_PRIVILEGE : names);
+    }
+
+    private boolean existsInMariaDb(ServerVersion version) {
+        return this != MARIADB_PASSWORD_HASHES || version.isAtLeast(10, 4, 0);
     }
 
     private boolean existsInMySql(ServerVersion version) {

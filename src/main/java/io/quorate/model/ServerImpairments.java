@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param channelsNeverConnected channels that have not reached their source since the server started
  * @param commitStall present if a commit has waited for at least a second, or if writes keep failing
  * @param lockWait present if writers wait for a lock, even while other writes commit
+ * @param stalePasswords present if a password is known to be stale
  */
 public record ServerImpairments(
         boolean refusesClients,
@@ -32,7 +33,8 @@ public record ServerImpairments(
         List<String> channelsWithoutAccount,
         List<String> channelsNeverConnected,
         Optional<CommitStall> commitStall,
-        Optional<LockWait> lockWait) {
+        Optional<LockWait> lockWait,
+        Optional<StalePasswords> stalePasswords) {
 
     public static final ServerImpairments NONE = new ServerImpairments(false, "");
 
@@ -41,6 +43,30 @@ public record ServerImpairments(
         channelsWithoutAccount = List.copyOf(channelsWithoutAccount);
         channelsNeverConnected = List.copyOf(channelsNeverConnected);
         queryErrors = queryErrors.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(queryErrors));
+    }
+
+    /** Creates a value without stale passwords. */
+    public ServerImpairments(
+            boolean refusesClients,
+            String applierWaitState,
+            Optional<Blockage> heldLock,
+            List<String> missingPrivileges,
+            Map<String, String> queryErrors,
+            List<String> channelsWithoutAccount,
+            List<String> channelsNeverConnected,
+            Optional<CommitStall> commitStall,
+            Optional<LockWait> lockWait) {
+        this(
+                refusesClients,
+                applierWaitState,
+                heldLock,
+                missingPrivileges,
+                queryErrors,
+                channelsWithoutAccount,
+                channelsNeverConnected,
+                commitStall,
+                lockWait,
+                Optional.empty());
     }
 
     /** Creates a value without missing privileges, failed statements or channel problems. */
@@ -77,6 +103,7 @@ public record ServerImpairments(
                 channelsWithoutAccount,
                 channelsNeverConnected,
                 commitStall,
-                lockWait);
+                lockWait,
+                stalePasswords);
     }
 }

@@ -122,6 +122,17 @@ public enum ChannelOption {
         };
     }
 
+    /**
+     * Whether a MySQL channel with these options must request the source's RSA public key. Without TLS or that key,
+     * {@code caching_sha2_password} works only while the account is in the source's authentication cache. On a new
+     * source, or after a change of password, the account is not cached, and the login fails with error 2061.
+     */
+    public static boolean needsPublicKey(Map<ChannelOption, String> options) {
+        return "0".equals(options.get(GET_PUBLIC_KEY))
+                && "0".equals(options.get(SSL))
+                && !options.containsKey(PUBLIC_KEY_PATH);
+    }
+
     /** The options that these rows show for a channel. Boolean options have the value 0 or 1. */
     public static Map<ChannelOption, String> read(List<Row> rows, String channel) {
         Map<ChannelOption, String> values = new EnumMap<>(ChannelOption.class);

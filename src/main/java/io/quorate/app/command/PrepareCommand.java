@@ -1,6 +1,5 @@
 package io.quorate.app.command;
 
-import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.app.settings.MySqlSettingsMapper;
@@ -51,12 +50,10 @@ import picocli.CommandLine.Spec;
         description = "Gives MySQL servers the accounts, grants and settings that Quorate needs.",
         footer = {
             "",
-            "The administrator's password comes from " + PrepareCommand.PASSWORD_VARIABLE + " or a prompt.",
+            "The administrator's password comes from " + AdminOptions.PASSWORD_VARIABLE + " or a prompt.",
             "Exit codes: 0 prepared, 1 failed, 2 wrong usage, 3 something remains to do."
         })
 public final class PrepareCommand implements Callable<Integer> {
-
-    static final String PASSWORD_VARIABLE = "QUORATE_MYSQL_ADMIN_PASSWORD";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
@@ -71,23 +68,8 @@ public final class PrepareCommand implements Callable<Integer> {
             description = "The servers, as the nodes and the other servers reach them.")
     private List<String> hosts = List.of();
 
-    @Option(names = "--admin-user", paramLabel = "USER", description = "The administrator's account. Default: root.")
-    private String adminUser = "root";
-
-    @Option(
-            names = "--ssh",
-            description =
-                    "Log in through each server's local socket, forwarded by ssh. A newly installed server needs this.")
-    private boolean usesSsh;
-
-    @Option(names = "--ssh-user", paramLabel = "USER", description = "The user for --ssh. Default: root.")
-    private Optional<String> sshUser = Optional.empty();
-
-    @Option(
-            names = "--socket",
-            paramLabel = "PATH",
-            description = "The servers' socket, for --ssh. Default: the path that Debian or RHEL uses.")
-    private Optional<String> socket = Optional.empty();
+    @Mixin
+    private AdminOptions admin = new AdminOptions();
 
     @Option(names = "--replicate", description = "Make empty servers replicas of the first one.")
     private boolean replicates;
@@ -179,8 +161,7 @@ public final class PrepareCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         Preparation preparation = new Preparation(goal, optionFiles.orElseGet(setup::optionFiles), out, err);
-        Preparation.Outcome outcome =
-                preparation.run(settings, new Accounts.Account(adminUser, adminPassword()), this::confirm);
+        Preparation.Outcome outcome = preparation.run(settings, admin.account(environment, terminal), this::confirm);
         if (outcome != Preparation.Outcome.FAILED && !isDryRun && !isDeclined) {
             dataCenters.save(setup.folder(), out);
             if (preparation.hasMariaDb() && setup.folder().isPresent()) {
@@ -258,21 +239,7 @@ public final class PrepareCommand implements Callable<Integer> {
                 appliesInParallel,
                 WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE))
                         .filter(table -> features.contains(Feature.WRITE_PROBE)),
-                ssh());
-    }
-
-    private Optional<Goal.Ssh> ssh() {
-        if (!usesSsh && (sshUser.isPresent() || socket.isPresent())) {
-            throw usage("--ssh-user and --socket need --ssh");
-        }
-        if (!sshUser.stream().allMatch(user -> user.matches("\\w[\\w.@-]*"))) {
-            throw usage("--ssh-user needs a user name, such as root");
-        }
-        // ssh gives a meaning to colons, percent signs and dollar signs in a forwarded path.
-        if (!socket.stream().allMatch(path -> path.matches("/[\\w./@+ -]+"))) {
-            throw usage("--socket needs an absolute path without special characters, such as /run/mysqld/mysqld.sock");
-        }
-        return usesSsh ? Optional.of(new Goal.Ssh(sshUser.orElse("root"), socket)) : Optional.empty();
+                admin.ssh());
     }
 
     private static Scope schemaOf(String table) {
@@ -303,7 +270,7 @@ public final class PrepareCommand implements Callable<Integer> {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
             boolean isConfigured = switch (feature) {
-                case CORE, DRILLS, RESTARTS -> true;
+                case CORE, DRILLS, RESTARTS, PASSWORDS -> true;
                 case EVENTS -> config.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS);
                 case DURABILITY -> !config.get(DurabilityKeys.DURABILITY).equals("unmanaged");
                 case WRITE_PROBE ->
@@ -332,17 +299,6 @@ public final class PrepareCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> usage(
                         "'" + label + "' is not a feature; choose from " + String.join(", ", new FeatureLabels())));
-    }
-
-    private Secret adminPassword() {
-        return Optional.ofNullable(environment.get(PASSWORD_VARIABLE))
-                .or(() -> terminal.map(console -> console.readPassword(
-                                "MySQL password of %s%s: ", adminUser, usesSsh ? " (Enter if it has none)" : ""))
-                        .map(String::new))
-                .or(() -> usesSsh ? Optional.of("") : Optional.empty())
-                .map(Secret::of)
-                .orElseThrow(() -> usage("set " + PASSWORD_VARIABLE + " to the password of " + adminUser
-                        + ", or run the command on a terminal"));
     }
 
     private boolean confirm() {

@@ -46,6 +46,7 @@ final class ClusterRules {
             findings.addAll(WriteFindings.evaluate(facts));
             findings.addAll(RepairFindings.evaluate(facts));
         }
+        findings.addAll(PasswordFindings.evaluate(facts));
         CopyFindings.addTo(findings, facts);
         staleData(facts).ifPresent(findings::add);
         facts.cluster().aliasConflict().ifPresent(conflict -> findings.add(aliasConflict(facts, conflict)));

@@ -55,6 +55,10 @@ public enum FindingCode {
             WARNING,
             OUTSIDE,
             "A stored or configured replication password no longer works, so a replica could not reconnect."),
+    MONITORING_PASSWORD_STALE(
+            WARNING,
+            OUTSIDE,
+            "A server no longer accepts Quorate's password. Only open connections work, so a failover would fail."),
     FENCE_UNCONFIRMED(WARNING, OUTSIDE, "A former primary has not been seen read-only since the failover."),
     DURABILITY_AT_RISK(
             WARNING, OUTSIDE, "A setting or an unknown semi-sync client could lose a commit of a lossless cluster."),

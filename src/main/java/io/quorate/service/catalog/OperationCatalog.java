@@ -50,6 +50,7 @@ import io.quorate.control.act.operations.plan.server.FlushLogsUntil;
 import io.quorate.control.act.operations.plan.server.PurgeLogs;
 import io.quorate.control.act.operations.plan.server.RenewAccount;
 import io.quorate.control.act.operations.plan.server.ResetReplica;
+import io.quorate.control.act.operations.plan.server.SetReplicationPassword;
 import io.quorate.control.act.operations.plan.server.SkipQuery;
 import io.quorate.control.act.operations.plan.server.StartReplica;
 import io.quorate.control.act.operations.plan.server.StopReplica;
@@ -304,6 +305,13 @@ public final class OperationCatalog {
                     .withV1Command("delay-replication/:seconds", Result.DELAY, "Replication delayed: %s"),
             kind("renew-account key", "Sets the replication credentials again", args -> new RenewAccount(args.key()))
                     .withV1Command("change-master-credentials", "Replication credentials renewed on %s"),
+            kind(
+                            "set-replication-password replica below?",
+                            "Stores the configured replication password in a running channel",
+                            args -> new SetReplicationPassword(args.key(), args.optionalTarget(), args.get(FORCED)),
+                            FORCED)
+                    .withV1Command("set-replication-password", "Replication password set on %s for its source %s")
+                    .withV1Command("set-replication-password/", "Replication password set on %s"),
             kind("enable-gtid key", "Enables GTID auto-positioning", args -> new EnableGtid(args.key()))
                     .withV1Command("enable-gtid", "Enabled GTID on %s"),
             kind("disable-gtid key", "Disables GTID auto-positioning", args -> new DisableGtid(args.key()))

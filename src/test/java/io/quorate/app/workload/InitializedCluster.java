@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.command.InitCommand;
 import io.quorate.app.command.PrepareCommand;
 import io.quorate.app.node.Node;
+import io.quorate.app.process.NodeMode;
 import io.quorate.app.settings.Features;
 import io.quorate.base.tls.TlsContexts;
+import io.quorate.cli.ClientMain;
 import io.quorate.client.ClientSettings;
 import io.quorate.client.Credentials;
 import io.quorate.client.FindingsReport;
@@ -17,8 +19,8 @@ import io.quorate.client.Readiness;
 import io.quorate.client.ServerKey;
 import io.quorate.client.Severity;
 import io.quorate.config.ConfigEnvironment;
-import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.LiveConfiguration;
 import io.quorate.config.LoadResult;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.demo.sandbox.FreePort;
@@ -32,8 +34,10 @@ import io.quorate.setup.SetupFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -57,6 +62,8 @@ final class InitializedCluster implements AutoCloseable {
     private final List<SandboxServer> servers = new ArrayList<>();
     private @Nullable Node node;
     private @Nullable QuorateClient client;
+    private @Nullable SetupFolder setupFolder;
+    private @Nullable Path installedFiles;
 
     void start(ServerDistribution distribution, Path folder) throws IOException {
         for (int i = 0; i < 3; i++) {
@@ -72,7 +79,18 @@ final class InitializedCluster implements AutoCloseable {
         servers.parallelStream().forEach(SandboxServer::restart);
         prepare(setup, 0);
 
-        node = Node.start(configuration(setup, folder));
+        setupFolder = setup;
+        Path etc = folder.resolve("etc");
+        installedFiles = etc;
+        copyNodeFiles();
+        Supplier<LoadResult> loader = loader(etc, folder);
+        LoadResult loaded = loader.get();
+        node = Node.start(
+                new LiveConfiguration(
+                        loaded.configuration().orElseThrow(() -> new AssertionError(loaded.errors())),
+                        loader,
+                        Features.configEnvironment()),
+                NodeMode.ALL);
         String password = Files.readString(setup.adminEnvironment())
                 .split("QUORATE_AUTH_PASSWORD=")[1]
                 .strip();
@@ -104,7 +122,7 @@ final class InitializedCluster implements AutoCloseable {
         assertThat(exitCode).as("%s", output).isEqualTo(expectedExitCode);
     }
 
-    private static Configuration configuration(SetupFolder setup, Path folder) throws IOException {
+    private static Supplier<LoadResult> loader(Path etc, Path folder) throws IOException {
         String raftAddress = HOST + ":" + FreePort.allocate();
         Path overrides = folder.resolve("ports-and-paths.json");
         new ObjectMapper()
@@ -114,11 +132,11 @@ final class InitializedCluster implements AutoCloseable {
                                 "ListenAddress",
                                 HOST + ":" + FreePort.allocate(),
                                 "SSLCertFile",
-                                setup.node(HOST).resolve("quorate/node.crt").toString(),
+                                etc.resolve("quorate/node.crt").toString(),
                                 "SSLPrivateKeyFile",
-                                setup.node(HOST).resolve("quorate/node.key").toString(),
+                                etc.resolve("quorate/node.key").toString(),
                                 "SSLCAFile",
-                                setup.node(HOST).resolve("quorate/ca.crt").toString(),
+                                etc.resolve("quorate/ca.crt").toString(),
                                 "RaftBind",
                                 raftAddress,
                                 "RaftAdvertise",
@@ -130,10 +148,59 @@ final class InitializedCluster implements AutoCloseable {
                                 "SQLite3DataFile",
                                 folder.resolve("quorate.db").toString()));
         ConfigEnvironment process = Features.configEnvironment();
-        LoadResult result = new ConfigurationLoader(new ConfigEnvironment(
-                        folder, setup.node(HOST), process.variables(), process.resolver(), Features.RULES))
-                .load(List.of(setup.node(HOST).resolve("quorate.conf.json"), overrides));
-        return result.configuration().orElseThrow(() -> new AssertionError(result.errors()));
+        return () -> new ConfigurationLoader(
+                        new ConfigEnvironment(folder, etc, process.variables(), process.resolver(), Features.RULES))
+                .load(List.of(etc.resolve("quorate.conf.json"), overrides));
+    }
+
+    SetupFolder setup() {
+        return Objects.requireNonNull(setupFolder);
+    }
+
+    /** The node's files in the set-up folder. */
+    Path nodeFiles() {
+        return setup().node(HOST);
+    }
+
+    String url() {
+        return "https://" + HOST + ":"
+                + Objects.requireNonNull(node).awaitAddress().getPort();
+    }
+
+    /** Runs a command line of {@code quorate-client} that needs no quoting, as the first admin. Returns the exit code. */
+    int runClient(String commandLine) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                ". \"$0\" && QUORATE_API=" + url() + " exec \"$@\"",
+                setup().adminEnvironment().toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ClientMain.class.getName()));
+        Stream.of(commandLine.split(" ", -1)).skip(1).forEach(command::add);
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        System.out.println("$ " + commandLine + "\n"
+                + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        return process.waitFor();
+    }
+
+    private void copyNodeFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(nodeFiles())) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = Objects.requireNonNull(installedFiles)
+                        .resolve(nodeFiles().relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    void copyFilesAndReload() throws IOException {
+        copyNodeFiles();
+        Objects.requireNonNull(node).reload();
     }
 
     private ReadModel readModel() {

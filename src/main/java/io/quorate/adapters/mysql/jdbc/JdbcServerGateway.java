@@ -1,11 +1,13 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.AccountPasswords;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
@@ -17,6 +19,7 @@ import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.connection.SessionCommands;
 import io.quorate.adapters.mysql.probe.BlockageReader;
 import io.quorate.adapters.mysql.probe.InstanceReader;
+import io.quorate.adapters.mysql.probe.PasswordReader;
 import io.quorate.adapters.mysql.probe.ProbeRows;
 import io.quorate.adapters.mysql.probe.ProbeScript;
 import io.quorate.adapters.mysql.probe.ServerKeyResolver;
@@ -35,6 +38,7 @@ import io.quorate.model.Privileges;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -64,6 +68,8 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     final ProbeScript script;
     final KnownProcess knownProcess = new KnownProcess();
     private InstanceReader reader;
+    private final PasswordReader passwords = new PasswordReader(System::nanoTime);
+    private final Accounts accounts;
     final ReplicationCommands commands;
     final NetTimeoutOverride netTimeoutOverride;
     private final BinaryLogs.Writer binaryLogs;
@@ -74,7 +80,7 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     private volatile BooleanSupplier areVariableNamesOutdated = () -> false;
 
     /**
-     * @param accounts used to log in to a clone donor
+     * @param accounts used to log in to a clone donor, and to check their passwords
      * @param settingsSupplier read again before each probe
      * @param limitsSelector selects the timeouts of this gateway
      */
@@ -98,6 +104,7 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         this.settingsSupplier = parts.settingsSupplier();
         this.settings = settingsSupplier.get();
         this.peers = parts.peers();
+        this.accounts = parts.accounts();
         this.registeredNames = parts.registeredNames();
         this.limitsSelector = parts.limitsSelector();
         this.callTimeout = limitsSelector.apply(settings.limits()).call();
@@ -202,7 +209,14 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         InstanceKey ownKey =
                 ServerKeyResolver.of(key(), settings.nameResolution().ownName(), rows);
         peers.recordOwnName(key(), ownKey);
-        Instance instance = reader.read(ownKey, rows);
+        Instance instance = reader.read(
+                ownKey,
+                rows,
+                passwords.read(
+                        connection,
+                        rows,
+                        () -> accounts.forServer(key()),
+                        settings.probing().replicationAccount()));
         // A binlog server may report its source's UUID as its own.
         peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
         registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
@@ -221,6 +235,28 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
             script.configure(latestSettings.probing());
             reader = new InstanceReader(latestSettings.probing(), peers);
         }
+    }
+
+    @Override
+    public Optional<ReplicationCredentials> configuredReplicationAccount() {
+        return settingsSupplier.get().probing().replicationAccount();
+    }
+
+    @Override
+    public boolean refuses(ReplicationCredentials account) throws ServerException {
+        return call(callTimeout, connection -> {
+            try {
+                return AccountPasswords.refuse(
+                        AccountPasswords.read(connection, commands.version(connection), List.of(account.user())),
+                        account.user(),
+                        account.password());
+            } catch (SQLException e) {
+                if (SqlErrors.isAccessDenied(e) || SqlErrors.isUnknownToServer(e)) {
+                    return false;
+                }
+                throw e;
+            }
+        });
     }
 
     @Override

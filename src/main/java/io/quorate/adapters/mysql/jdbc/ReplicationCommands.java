@@ -149,7 +149,9 @@ public final class ReplicationCommands {
             }
             run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
         }
-        if (change.source().isValid() && needsPublicKey(session, channel)) {
+        if (change.source().isValid()
+                && !isMariaDb(session)
+                && ChannelOption.needsPublicKey(statusOptions(session, channel))) {
             run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
         }
     }
@@ -195,21 +197,6 @@ public final class ReplicationCommands {
     /** The options that the replica status shows; none if the channel does not exist. */
     Map<ChannelOption, String> statusOptions(Session session, String channel) throws SQLException {
         return ChannelOption.read(queryFirstSupported(session, dialect(session).replicationStatus()), channel);
-    }
-
-    /**
-     * Whether the channel must request the source's RSA public key. Without TLS or that key,
-     * {@code caching_sha2_password} works only while the account is in the source's authentication cache. On a new
-     * source the account is usually not cached, and the login fails with error 2061.
-     */
-    private boolean needsPublicKey(Session session, String channel) throws SQLException {
-        if (isMariaDb(session)) {
-            return false;
-        }
-        Map<ChannelOption, String> options = statusOptions(session, channel);
-        return "0".equals(options.get(ChannelOption.GET_PUBLIC_KEY))
-                && "0".equals(options.get(ChannelOption.SSL))
-                && !options.containsKey(ChannelOption.PUBLIC_KEY_PATH);
     }
 
     boolean start(Session session, String channel, ReplicationThreads threads) throws SQLException {

@@ -20,6 +20,7 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
+import io.quorate.model.StalePasswords;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.ArrayList;
@@ -50,6 +51,11 @@ public final class InstanceReader {
 
     /** @param key the key that the instance gets */
     public Instance read(InstanceKey key, ProbeRows probe) {
+        return read(key, probe, Optional.empty());
+    }
+
+    /** @param stalePasswords from {@link PasswordReader} */
+    public Instance read(InstanceKey key, ProbeRows probe, Optional<StalePasswords> stalePasswords) {
         Row variables = probe.variables();
         List<ReplicationChannel> channels =
                 channels(probe.rows(ProbeQuery.CHANNELS), probe.rows(ProbeQuery.WORKER_ERRORS));
@@ -84,7 +90,7 @@ public final class InstanceReader {
                         .map(queryResult -> queryResult.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(probe),
-                impairments(probe, channels),
+                impairments(probe, channels, stalePasswords),
                 events.get(EventReader.inputs(probe), () -> EventReader.read(probe)),
                 serverSettings);
     }
@@ -97,7 +103,8 @@ public final class InstanceReader {
                 : reported.withSourceClients(SemiSyncClients.count(reported.sourceClients(), threads));
     }
 
-    private ServerImpairments impairments(ProbeRows probe, List<ReplicationChannel> channels) {
+    private ServerImpairments impairments(
+            ProbeRows probe, List<ReplicationChannel> channels, Optional<StalePasswords> stalePasswords) {
         String applierWaitState = probe.firstRow(ProbeQuery.WAITING_APPLIERS).textOrEmpty("state");
         return new ServerImpairments(
                 probe.refusesClients(),
@@ -108,7 +115,8 @@ public final class InstanceReader {
                 channelsWithoutAccount(probe, channels),
                 channelsNeverConnected(probe),
                 probe.commitStall(),
-                probe.lockWait());
+                probe.lockWait(),
+                stalePasswords);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Correlate;
+import io.quorate.control.act.operations.plan.PasswordStep;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ReturnToSource;
@@ -281,6 +282,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call detach(Step.DetachSource step) {
         return sourceChanges().detach(step);
+    }
+
+    @Override
+    public Call password(PasswordStep step) {
+        return () -> new PasswordCalls(connection, connections, stateStore).run(step);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Correlate;
+import io.quorate.control.act.operations.plan.PasswordStep;
 import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ReturnToSource;
 import io.quorate.control.act.operations.plan.SettingStep;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The statements of a step in one server version's dialect, for previews. They contain no secrets. Values that are
@@ -314,5 +316,21 @@ final class StepSql implements Step.Visitor<List<String>> {
         List<String> statements = new ArrayList<>(List.of(sql.resetReplication("<each channel of the donor>")));
         step.own().map(sql::restoreChannel).ifPresent(statements::addAll);
         return statements;
+    }
+
+    @Override
+    public List<String> password(PasswordStep step) {
+        if (!(step instanceof PasswordStep.Store store)) {
+            return List.of();
+        }
+        List<String> account = List.of(sql.setAccount(store.channel()));
+        return store.restartsSqlThread()
+                ? Stream.of(
+                                stop(new Step.StopReplication(store.key(), store.channel(), Step.Threads.SQL)),
+                                account,
+                                start(new Step.StartReplication(store.key(), store.channel(), Step.Threads.SQL)))
+                        .flatMap(List::stream)
+                        .toList()
+                : account;
     }
 }

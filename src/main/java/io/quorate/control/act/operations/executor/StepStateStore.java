@@ -42,6 +42,17 @@ public interface StepStateStore {
         return Optional.empty();
     }
 
+    /**
+     * Durably records that the replica's I/O thread is about to be stopped, and is to run again.
+     *
+     * @return why that could not be recorded; empty on success
+     */
+    default Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
+        return Optional.of("this plan has no store for step state");
+    }
+
+    default void markReconnected(InstanceKey replica) {}
+
     /** Records that coordinates in the binary logs of two servers are equivalent. */
     default void recordEquivalence(
             InstanceKey firstServer,

@@ -31,6 +31,7 @@ public sealed interface Step
                 BinlogStep,
                 ChannelStep,
                 ClientStep,
+                PasswordStep,
                 SettingStep,
                 CloneStep {
 
@@ -117,6 +118,8 @@ public sealed interface Step
         T startUntilGtids(ChannelStep.StartUntilGtids step);
 
         T compareWithSource(ChannelStep.CompareWithSource step);
+
+        T password(PasswordStep step);
 
         T killQuery(ClientStep.KillQuery step);
 

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.CloneStep;
+import io.quorate.control.act.operations.plan.PasswordStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -37,6 +38,7 @@ final class DryRunChecks {
             Step.CopyAccount.class,
             Step.DetachSource.class,
             ChannelStep.SetDelay.class,
+            PasswordStep.Store.class,
             ChannelStep.RenewAccount.class);
 
     private static final List<Class<? extends Step>> RELOAD_STEPS = List.of(

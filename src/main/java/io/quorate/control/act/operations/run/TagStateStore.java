@@ -10,6 +10,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -48,6 +49,19 @@ record TagStateStore(OperationServices services, Topology topology) implements S
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(reason -> "nothing was skipped, because the tag " + DataErrors.TAG + " was not stored: " + reason);
+    }
+
+    @Override
+    public Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
+        return commit(
+                new MetadataChange.PutTag(replica, ReservedTags.FORCED_RECONNECT, source + " " + netTimeoutSeconds));
+    }
+
+    /** If this fails, the reconciler removes the tag. */
+    @Override
+    public void markReconnected(InstanceKey replica) {
+        commit(new MetadataChange.DeleteTag(replica, ReservedTags.FORCED_RECONNECT))
+                .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", replica, reason));
     }
 
     /** Records nothing if either server was never probed, because its UUID is then unknown. */
