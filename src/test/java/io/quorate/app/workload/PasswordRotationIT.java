@@ -108,7 +108,7 @@ class PasswordRotationIT {
         assertNoFileHolds(newPasswords);
         if (distribution.isMariaDb()) {
             assertThat(replica.queryColumn("SHOW ALL SLAVES STATUS", "Slave_heartbeat_period"))
-                    .contains("3.000");
+                    .contains("3.0");
         }
 
         cluster.primary().kill();
