@@ -410,6 +410,37 @@ class LeftoverCandidatesTest {
 
     @ParameterizedTest
     @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void onlyANewErrantTransactionOfAResetCandidateKeepsThePrimaryReadOnly(Flavor flavor, boolean hasNewOne) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.servers().forEach(server -> server.setGtidStrictMode(false));
+            script.start();
+            sim.faults().writeErrantTransaction("db2");
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults()
+                                    .runAfter(
+                                            Duration.ofNanos(1),
+                                            () -> sim.faults().beginOutage("db2", Outage.ISOLATE)));
+            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            assertThat(sim.server("db2").source()).isEmpty();
+            if (hasNewOne) {
+                sim.faults().writeErrantTransaction("db2");
+            }
+
+            sim.faults().endOutage("db2");
+
+            assertThat(sim.waitUntil(sim.server("db1")::isWritable, Duration.ofSeconds(30)))
+                    .isEqualTo(!hasNewOne);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
     void aResetCandidateReturnsWithItsErrantTransactionsUnlessOneIsNew(Flavor flavor, boolean hasNewOne) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();

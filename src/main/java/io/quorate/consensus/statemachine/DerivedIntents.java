@@ -55,7 +55,11 @@ public final class DerivedIntents {
                         .map(recovery -> recovery.failure().key().equals(key))
                         .orElse(true))
                 .map(tag -> WritesIntent.of(
-                        key, tag, history.endedAttemptsSince(key, tag.recoveryId()), statuses.findByPrimary(key)));
+                        key,
+                        tag,
+                        history.endedAttemptsSince(key, tag.recoveryId()),
+                        statuses.findByPrimary(key),
+                        state.intentOf(key)));
     }
 
     /** The intent of an interrupted recovery, before any promotion. */

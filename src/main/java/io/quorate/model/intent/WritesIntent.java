@@ -6,9 +6,12 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -17,25 +20,41 @@ import java.util.stream.Stream;
  *
  * @param attempts the ended failovers and takeovers of the primary since it was set read-only, oldest first
  * @param possibleWriters the candidates that may have been made writable
+ * @param olderErrantGtids for a candidate, the errant transactions that it had while it was still a replica
  */
 public record WritesIntent(
-        InstanceKey primary, PendingUndo tag, List<RecoveryRecord> attempts, List<InstanceKey> possibleWriters) {
+        InstanceKey primary,
+        PendingUndo tag,
+        List<RecoveryRecord> attempts,
+        List<InstanceKey> possibleWriters,
+        Map<InstanceKey, GtidSet> olderErrantGtids) {
 
     /**
      * @param statuses the server statuses that name the primary. A recovery's record names only its last candidate, and
      *     the earlier ones are fenced if they may be writable
      */
     public static WritesIntent of(
-            InstanceKey primary, PendingUndo tag, List<RecoveryRecord> attempts, Stream<ServerStatus> statuses) {
+            InstanceKey primary,
+            PendingUndo tag,
+            List<RecoveryRecord> attempts,
+            Stream<ServerStatus> statuses,
+            Optional<ClusterIntent> cluster) {
         Stream<InstanceKey> lastCandidates = attempts.stream().flatMap(attempt -> candidateOf(attempt).stream());
         Stream<InstanceKey> fencedCandidates = statuses.filter(status ->
                         status.role() == ServerStatus.Role.CANDIDATE && status.recoveryId() >= tag.recoveryId())
                 .map(ServerStatus::key);
+        Map<InstanceKey, GtidSet> errant = new TreeMap<>();
+        cluster.ifPresent(intent -> intent.servers()
+                .forEach((key, entry) -> entry.previous()
+                        .flatMap(ServerIntent.Previous::errantGtids)
+                        .flatMap(GtidSet::tryParse)
+                        .ifPresent(gtids -> errant.put(key, gtids))));
         return new WritesIntent(
                 primary,
                 tag,
                 attempts,
-                Stream.concat(lastCandidates, fencedCandidates).distinct().toList());
+                Stream.concat(lastCandidates, fencedCandidates).distinct().toList(),
+                errant);
     }
 
     public WritesIntent withPossibleWriters(Collection<InstanceKey> added) {
@@ -45,7 +64,8 @@ public record WritesIntent(
                 attempts,
                 Stream.concat(possibleWriters.stream(), added.stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                olderErrantGtids);
     }
 
     /** The attempts that had chosen a candidate. */

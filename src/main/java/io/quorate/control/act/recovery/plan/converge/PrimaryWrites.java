@@ -194,7 +194,7 @@ public final class PrimaryWrites {
         if (isUnpromotedReplica(other)) {
             return Checked.of(oldPrimary);
         }
-        if (!hasAllOf(oldPrimary, other)) {
+        if (!hasAllOf(oldPrimary, other) && !hasOnlyOlderErrantGtids(other, oldPrimary)) {
             return refused(describeLack(oldPrimary, other));
         }
         Observation observation = planContext.member(primary).orElseThrow().observation();
@@ -212,6 +212,22 @@ public final class PrimaryWrites {
         return hasReplicatedWrites
                 ? refused("a replica has transactions of " + other.key() + " that " + primary + " lacks")
                 : Checked.of(oldPrimary);
+    }
+
+    /** A takeover's target can take writes that look errant. */
+    private boolean hasOnlyOlderErrantGtids(Instance candidate, Instance oldPrimary) {
+        GtidSet errant = intent.olderErrantGtids().get(candidate.key());
+        GtidSet executed = candidate.gtid().executed().orElse(null);
+        return errant != null
+                && executed != null
+                && !intent.mayWriteWithSource()
+                && (candidate.version().isMariaDb() || candidate.gtid().supportsOracleGtid())
+                && oldPrimary
+                        .gtid()
+                        .executed()
+                        .filter(ofPrimary -> UnreplicatedTransactions.of(executed, ofPrimary.union(errant))
+                                .isEmpty())
+                        .isPresent();
     }
 
     /** A failover removes its candidate's source first, so any extra transactions of this server are older errant ones. */
