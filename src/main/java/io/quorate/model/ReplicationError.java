@@ -15,7 +15,7 @@ public record ReplicationError(int number, String message) {
 
     public static final ReplicationError NONE = new ReplicationError(0, "");
 
-    public static final int ACCESS_DENIED = 1045;
+    private static final int ACCESS_DENIED = 1045;
 
     private static final Pattern RETRY_TIME = Pattern.compile("retry-time: (\\d{1,9}) ");
 

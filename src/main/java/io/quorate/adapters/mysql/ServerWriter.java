@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
@@ -69,9 +70,9 @@ public interface ServerWriter extends ServerGateway {
      * Tests whether this server can log in to the given source. The test uses a temporary channel that receives no
      * events and is removed afterwards.
      *
-     * @return why this server could not replicate from that source; empty if it could
+     * @return why this server could not replicate from that source, with the number 0 after a timeout; empty if it could
      */
-    Optional<String> tryConnecting(
+    Optional<ReplicationError> tryConnecting(
             InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException;
 

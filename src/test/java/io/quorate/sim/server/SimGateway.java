@@ -18,6 +18,7 @@ import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerIdentity;
@@ -209,7 +210,7 @@ public final class SimGateway implements ServerWriter {
 
     /** Models only the lowered timeout and the outcome of the login, not the real gateway's temporary channel. */
     @Override
-    public Optional<String> tryConnecting(
+    public Optional<ReplicationError> tryConnecting(
             InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException {
         SimNetwork network = connection.gateways.network;
@@ -218,8 +219,8 @@ public final class SimGateway implements ServerWriter {
                 connection.callTimeout,
                 () -> reconnectCalls.runTrialLogin(() -> {
                     if (target == null) {
-                        return connection.query(
-                                server -> Optional.of("error 2005: Unknown server host " + source.host()));
+                        return connection.query(server ->
+                                Optional.of(new ReplicationError(2005, "Unknown server host " + source.host())));
                     }
                     boolean isResponding = connection.await(
                             TRIAL_CONNECT_TIMEOUT,
@@ -227,11 +228,11 @@ public final class SimGateway implements ServerWriter {
                                     && !target.isHung()
                                     && !network.isCut(server.name(), target.name()));
                     if (!isResponding || !target.isUp()) {
-                        return Optional.of("error 2003: Can't connect to server on " + source);
+                        return Optional.of(new ReplicationError(2003, "Can't connect to server on " + source));
                     }
                     return target.isOffline()
-                            ? Optional.of("error 3032: The server is currently in offline mode")
-                            : Optional.<String>empty();
+                            ? Optional.of(new ReplicationError(3032, "The server is currently in offline mode"))
+                            : Optional.<ReplicationError>empty();
                 }));
     }
 

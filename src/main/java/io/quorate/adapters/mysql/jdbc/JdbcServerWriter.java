@@ -12,6 +12,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
@@ -115,7 +116,7 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public Optional<String> tryConnecting(
+    public Optional<ReplicationError> tryConnecting(
             InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException {
         return new TrialChannel(this, new TimedCalls(), commands, netTimeoutOverride)

@@ -44,7 +44,8 @@ record TrialChannel(
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    Optional<String> connect(InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+    Optional<ReplicationError> connect(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException {
         removeChannel();
         try {
@@ -59,7 +60,7 @@ record TrialChannel(
         }
     }
 
-    private Optional<String> start(Session session) throws SQLException {
+    private Optional<ReplicationError> start(Session session) throws SQLException {
         netTimeout.lower(session, ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.run(session, dialect -> dialect.start(CHANNEL_NAME, ReplicationThreads.IO));
@@ -70,12 +71,12 @@ record TrialChannel(
                                 (int) row.numberOrZero("last_io_errno"), row.textOrEmpty("last_io_error")))
                         .filter(ReplicationError::isPresent);
                 if (error.isPresent()) {
-                    return error.filter(ioError -> !LOG_NOT_FOUND_ERRORS.contains(ioError.number()))
-                            .map(ioError -> "error " + ioError);
+                    return error.filter(ioError -> !LOG_NOT_FOUND_ERRORS.contains(ioError.number()));
                 }
                 session.query("SELECT SLEEP(0.01)");
             }
-            return Optional.of("the source did not respond within " + TIMEOUT.toSeconds() + " s");
+            return Optional.of(
+                    new ReplicationError(0, "the source did not respond within " + TIMEOUT.toSeconds() + " s"));
         } finally {
             netTimeout.restore(session);
         }

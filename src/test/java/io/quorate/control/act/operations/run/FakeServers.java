@@ -27,6 +27,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
 import io.quorate.model.SemiSyncSettings;
@@ -214,7 +215,7 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public Optional<String> tryConnecting(
+        public Optional<ReplicationError> tryConnecting(
                 InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
                 throws ServerException {
             server.throwIfFailing("tryConnecting");

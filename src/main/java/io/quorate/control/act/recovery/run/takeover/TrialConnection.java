@@ -71,7 +71,7 @@ final class TrialConnection {
             Map<ChannelOption, String> options =
                     settings.readOptions(pair.targetChannel().name());
             ServerWriter server = writers.to(primary);
-            Optional<Optional<String>> trial = new LoweredTimeouts(services.log(), services.tasks())
+            Optional<Optional<ReplicationError>> trial = new LoweredTimeouts(services.log(), services.tasks())
                     .runIfTimeoutSaved(
                             server,
                             () -> services.log().leadership().isLeader()
@@ -87,9 +87,10 @@ final class TrialConnection {
             }
             return trial.get()
                     .map(
-                            reason -> new PlanningResult.Refusal(
+                            error -> new PlanningResult.Refusal(
                                     RefusalCode.WRONG_STATE,
-                                    primary + " cannot connect to " + target + " as a replica: " + reason,
+                                    primary + " cannot connect to " + target + " as a replica: "
+                                            + (error.number() == 0 ? error.message() : "error " + error),
                                     "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
             if (e.errorNumber() == 0 || e.isChangeUnconfirmed()) {
@@ -101,26 +102,21 @@ final class TrialConnection {
     }
 
     /** A replica that is denied tries the configured accounts, so the trial does too. */
-    private static Optional<String> tryAccounts(
+    private static Optional<ReplicationError> tryAccounts(
             ServerWriter server,
             InstanceKey target,
             ReplicationCredentials first,
             ChannelSettings settings,
             Map<ChannelOption, String> options)
             throws ServerException {
-        Optional<String> failure = server.tryConnecting(target, first, options);
-        if (isDenied(failure)) {
+        Optional<ReplicationError> failure = server.tryConnecting(target, first, options);
+        if (failure.filter(ReplicationError::isAccessDenied).isPresent()) {
             for (ReplicationCredentials account : settings.readConfiguredCredentials()) {
-                if (isDenied(failure) && !account.equals(first)) {
+                if (failure.filter(ReplicationError::isAccessDenied).isPresent() && !account.equals(first)) {
                     failure = server.tryConnecting(target, account, options);
                 }
             }
         }
         return failure;
-    }
-
-    private static boolean isDenied(Optional<String> failure) {
-        return failure.filter(reason -> reason.startsWith("error " + ReplicationError.ACCESS_DENIED + ":"))
-                .isPresent();
     }
 }
