@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * followed by a crash of the primary.
  */
 @Tag("long")
+@Tag("needs-setup")
 class DayTwoIT {
 
     private static final String GUIDE = "docs/operations/growing.md";
