@@ -20,7 +20,7 @@ public final class ReservedTags {
     public static final String LOSSLESS_UNTIL = "lossless-until";
 
     /** Marks a replica whose I/O thread Quorate stops and starts. */
-    public static final String FORCED_RECONNECT = "forced-reconnect";
+    public static final String FORCED_RECONNECT_TAG = "forced-reconnect";
 
     /** Marks a server to which a proxy could not send connections. The value lists those proxies. */
     public static final String UNREACHED_BY_PROXY_TAG = "unreached-by-proxy";
@@ -72,7 +72,7 @@ public final class ReservedTags {
             new Row(PendingRestart.TAG, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
             new Row(RepairProgress.TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OnRestore.DROP, OnRequest.NOTHING),
-            new Row(FORCED_RECONNECT, OnRestore.DROP, OnRequest.NOTHING),
+            new Row(FORCED_RECONNECT_TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(UNREACHED_BY_PROXY_TAG, OnRestore.DROP, OnRequest.NOTHING),
             new Row(ISOLATION_FENCE, OnRestore.DROP, OnRequest.NOTHING),
             new Row("gtid-kept", OnRestore.DROP, OnRequest.NOTHING));

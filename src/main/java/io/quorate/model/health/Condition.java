@@ -72,7 +72,7 @@ public enum Condition {
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,
             OriginalNetTimeout.TAG,
-            ReservedTags.FORCED_RECONNECT,
+            ReservedTags.FORCED_RECONNECT_TAG,
             ReservedTags.ISOLATION_FENCE,
             ReservedTags.REPLACED_SOURCE_TAG,
             PendingUndo.TAG,

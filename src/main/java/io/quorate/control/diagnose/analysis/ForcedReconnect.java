@@ -15,7 +15,7 @@ public record ForcedReconnect(
         InstanceKey replica, InstanceKey source, Instant startedAt, Instant endedAt, Result result) {
 
     /** Marks a replica whose I/O thread may have been left stopped by a forced reconnect. */
-    public static final String TAG = ReservedTags.FORCED_RECONNECT;
+    public static final String TAG = ReservedTags.FORCED_RECONNECT_TAG;
 
     public enum Result {
         PENDING,

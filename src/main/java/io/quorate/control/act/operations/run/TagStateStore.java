@@ -53,14 +53,14 @@ record TagStateStore(OperationServices services, Topology topology) implements S
 
     @Override
     public Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
-        return commit(
-                new MetadataChange.PutTag(replica, ReservedTags.FORCED_RECONNECT, source + " " + netTimeoutSeconds));
+        return commit(new MetadataChange.PutTag(
+                replica, ReservedTags.FORCED_RECONNECT_TAG, source + " " + netTimeoutSeconds));
     }
 
     /** If this fails, the reconciler removes the tag. */
     @Override
     public void markReconnected(InstanceKey replica) {
-        commit(new MetadataChange.DeleteTag(replica, ReservedTags.FORCED_RECONNECT))
+        commit(new MetadataChange.DeleteTag(replica, ReservedTags.FORCED_RECONNECT_TAG))
                 .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", replica, reason));
     }
 

@@ -124,7 +124,7 @@ public final class IntentWriter {
                 context.services().log().state().metadata().tags().get(replica.key());
         boolean isInterrupted =
                 (channel.ioError().isPresent() && channel.sqlThread().isRunning())
-                        || (tags != null && tags.containsKey(ReservedTags.FORCED_RECONNECT));
+                        || (tags != null && tags.containsKey(ReservedTags.FORCED_RECONNECT_TAG));
         add(
                 replica,
                 ServerIntent.Threads.startedIn(channel)

@@ -167,7 +167,7 @@ public record RelocationState(
         return channelOf(replica)
                         .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
                         .isPresent()
-                || annotations(replica).tags().containsKey(ReservedTags.FORCED_RECONNECT);
+                || annotations(replica).tags().containsKey(ReservedTags.FORCED_RECONNECT_TAG);
     }
 
     private static boolean isStoppedUnintentionally(ReplicationChannel currentChannel, boolean wasMeantToReceive) {

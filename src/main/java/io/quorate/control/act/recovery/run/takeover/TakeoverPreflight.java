@@ -169,7 +169,7 @@ final class TakeoverPreflight {
                 .metadata()
                 .tags()
                 .getOrDefault(replica, Collections.emptySortedMap())
-                .containsKey(ReservedTags.FORCED_RECONNECT);
+                .containsKey(ReservedTags.FORCED_RECONNECT_TAG);
     }
 
     /** A proxy that misses the takeover would keep sending writes to a read-only server. */
