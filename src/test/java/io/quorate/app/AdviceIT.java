@@ -144,6 +144,7 @@ class AdviceIT {
 
         assertThat(shop.run("topology shop")).contains(shop.expand("db2:3306"));
         shop.run("why shop");
+        shop.run("proxies shop");
         assertThat(shop.run("recoveries")).contains(shop.expand("db1:3306"));
         assertThat(shop.run(
                         "recovery-steps " + shop.fixture.cluster.awaitRecovery().id()))

@@ -28,6 +28,7 @@ class ClientDryRunTest {
             Map.entry("pattern", "db"),
             Map.entry("owner", "eva"),
             Map.entry("erase", "true"),
+            Map.entry("force", "true"),
             Map.entry("discard-errant", "true"),
             Map.entry("bandwidth", "10"),
             Map.entry("donor", "db3:3306"),

@@ -24,7 +24,7 @@ class RefusedGreetingTest {
     void anErrorInPlaceOfTheGreetingIsReportedInTheServersWords() throws IOException {
         ByteBuffer packet = ByteBuffer.allocate(7 + TEXT.length()).order(ByteOrder.LITTLE_ENDIAN);
         packet.putInt(3 + TEXT.length()).put((byte) 0xff).putShort((short) 1130).put(TEXT.getBytes(US_ASCII));
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             server.setSoTimeout(60_000);
             InstanceKey key = new InstanceKey("127.0.0.1", server.getLocalPort());
             CompletableFuture<SQLException> login = CompletableFuture.supplyAsync(
