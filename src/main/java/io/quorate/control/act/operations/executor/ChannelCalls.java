@@ -61,8 +61,10 @@ final class ChannelCalls {
 
     static void replaceChannels(ServerWriter connection, ChannelStep.ReplaceChannels step) throws ServerException {
         for (ReplicationChannel channel : connection.readStatus().channels()) {
-            connection.stopReplication(channel.name(), ReplicationThreads.BOTH);
-            connection.resetReplication(channel.name());
+            if (step.names().contains(channel.name()) || channel.name().isEmpty()) {
+                connection.stopReplication(channel.name(), ReplicationThreads.BOTH);
+                connection.resetReplication(channel.name());
+            }
         }
         if (step.own().isPresent()) {
             connection.channelSettings().create(step.own().get());

@@ -4,6 +4,7 @@ import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** A step that adjusts or checks a replication channel without changing its source. */
@@ -73,9 +74,10 @@ public sealed interface ChannelStep extends Step {
     /**
      * Removes the channels that a copy has brought from its donor, with their relay logs.
      *
+     * @param names the channels that the copy may have brought. Any other one is an operator's
      * @param own the channel that the server had before the copy, which is created again without a source or an account
      */
-    record ReplaceChannels(InstanceKey key, Optional<ChannelSetup> own) implements ChannelStep {
+    record ReplaceChannels(InstanceKey key, List<String> names, Optional<ChannelSetup> own) implements ChannelStep {
         @Override
         public String describe() {
             return "remove the donor's replication channels"

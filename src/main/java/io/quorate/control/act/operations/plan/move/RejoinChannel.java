@@ -67,12 +67,10 @@ public record RejoinChannel(String name, List<String> namesToStop, List<Step> st
         Step account = model.isPresent()
                 ? copyAccount(server, name, model.get(), /* copiesOptions= */ own.isEmpty())
                 : new ChannelStep.RenewAccount(server, name, own.isEmpty() && lacksTls(successor));
-        return new RejoinChannel(
-                name,
-                Stream.concat(donor.channels().stream().map(ReplicationChannel::name), Stream.of(name))
-                        .distinct()
-                        .toList(),
-                List.of(new ChannelStep.ReplaceChannels(server, own), account));
+        List<String> names = Stream.concat(donor.channels().stream().map(ReplicationChannel::name), Stream.of(name))
+                .distinct()
+                .toList();
+        return new RejoinChannel(name, names, List.of(new ChannelStep.ReplaceChannels(server, names, own), account));
     }
 
     private static Step copyAccount(InstanceKey server, String channel, Replica model, boolean copiesOptions) {
