@@ -580,6 +580,15 @@ public final class Faults {
                 .isPresent();
     }
 
+    /** Whether an operator has stopped the server's intermediate source and purged what the server needs. Its new source is their choice. */
+    boolean isCutOffByOperator(SimServer server) {
+        return server.isRejectedBySource()
+                && server.source()
+                        .flatMap(simulation.network()::find)
+                        .filter(source -> source.source().isPresent() && wasStopped(source) && source.wasPurgedByHand())
+                        .isPresent();
+    }
+
     /** A takeover makes its target writable while the target still has its source. */
     private boolean actsAsPrimary(SimServer server) {
         return server.isWritable()

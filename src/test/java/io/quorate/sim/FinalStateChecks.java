@@ -252,6 +252,7 @@ final class FinalStateChecks {
                     && !isSourceUnavailable
                     && source.filter(this::isFailedCandidate).isEmpty()
                     && !isAheadOfSource
+                    && !simulation.faults().isCutOffByOperator(server)
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
                         + ", and no recovery reported it; its source is " + server.source());

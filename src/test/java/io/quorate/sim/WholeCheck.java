@@ -164,6 +164,7 @@ final class WholeCheck {
                 || needsCopyThatNoPolicyPermits(server, primary)
                 || isLeftOutByPolicy
                 || isRepairOff
+                || faults.isCutOffByOperator(server)
                 || faults.wasStopped(server);
     }
 

@@ -97,6 +97,8 @@ public final class SimServer {
     /** The source of a stopped second channel, which Quorate can see but not change. */
     Optional<InstanceKey> secondSource = Optional.empty();
 
+    private boolean wasPurgedByHand;
+
     ServerLocation serverLocation = ServerLocation.UNKNOWN;
     String clusterAlias = "";
     int semiSyncPriority;
@@ -247,6 +249,7 @@ public final class SimServer {
 
     /** Rotates the binary log, and deletes the older files that no connected replica is reading. */
     public void purgeBinaryLogs() {
+        wasPurgedByHand = true;
         runAsOperator(() -> {
             flushBinlog();
             purgeBinlogTo(storage.binlog.currentFile());
@@ -656,6 +659,10 @@ public final class SimServer {
                 .filter(BinlogDumpThread::isOpen)
                 .map(binlogDumpThread -> binlogDumpThread.replica)
                 .toList();
+    }
+
+    public boolean wasPurgedByHand() {
+        return wasPurgedByHand;
     }
 
     public Optional<InstanceKey> secondSource() {
