@@ -52,7 +52,10 @@ public record RejoinChannel(String name, List<String> namesToStop, List<Step> st
         return new RejoinChannel(name, List.of(name), steps);
     }
 
-    /** @param donor the server whose channels the copy has brought */
+    /**
+     * @param donor the server whose channels the copy has brought, or the copied server itself. A channel from outside the
+     *     cluster is then an operator's, because a donor has no such channel
+     */
     public static RejoinChannel afterCopy(
             InstanceKey server,
             Instance donor,
@@ -67,7 +70,12 @@ public record RejoinChannel(String name, List<String> namesToStop, List<Step> st
         Step account = model.isPresent()
                 ? copyAccount(server, name, model.get(), /* copiesOptions= */ own.isEmpty())
                 : new ChannelStep.RenewAccount(server, name, own.isEmpty() && lacksTls(successor));
-        List<String> names = Stream.concat(donor.channels().stream().map(ReplicationChannel::name), Stream.of(name))
+        List<String> names = Stream.concat(
+                        donor.channels().stream()
+                                .filter(channel ->
+                                        planContext.member(channel.source()).isPresent())
+                                .map(ReplicationChannel::name),
+                        Stream.of(name))
                 .distinct()
                 .toList();
         return new RejoinChannel(name, names, List.of(new ChannelStep.ReplaceChannels(server, names, own), account));
