@@ -167,6 +167,10 @@ final class ReadinessCheck {
                     .filter(recovery -> recovery.acknowledgement().isEmpty())
                     .findFirst()
                     .filter(recovery -> !hasShortBlockEndedBefore(recovery))
+                    // An interrupted failover can leave semi-sync on at a replica that its plan would not let
+                    // acknowledge.
+                    .filter(recovery -> forecast.successor().isEmpty()
+                            || simulation.faults().nodeFaultCount(forecastAtNanos) == 0)
                     .filter(recovery ->
                             forecast.obstacle().isPresent() && !dependsOnLastCommit && !hasFreshCopy && !hasFreshLeader)
                     .filter(recovery -> forecast.successor().isEmpty()
