@@ -186,6 +186,15 @@ class ExpectedFailuresTest {
         assertFails(1919335, "RECOVER");
     }
 
+    /** The replica has received the commits, but its stop has dropped their acknowledgement. */
+    @Test
+    void aForcedReconnectStillLeavesCommitsWaitingWithUnmanagedSemiSync() {
+        assertThat(Scenario.run(Plan.draw(2036998), 0).failure())
+                .get()
+                .asString()
+                .contains("DO_NO_HARM");
+    }
+
     /** With two added faults. */
     private static void assertFails(long seed, String violation) {
         assertThat(Scenario.run(Plan.draw(seed), 2).failure()).get().asString().contains(violation);
