@@ -43,7 +43,7 @@ class DayTwoIT {
 
     private ProductionHosts hosts;
     private ProductionPage page;
-    private ServerDistribution distribution;
+    private ServerDistribution distribution = ServerDistribution.MYSQL_8_4;
     private Cluster shop = Cluster.SHOP;
 
     @BeforeEach
