@@ -31,8 +31,10 @@ class PrepareOverSshIT {
             hosts.startWorkstation(distribution);
             SandboxServer server = hosts.addServer("db1");
             ProductionPage page = new ProductionPage(hosts);
-            String install = "scp quorate-setup/servers/db1.example.com.cnf root@db1.example.com:%szz-quorate.cnf\n"
-                    + "ssh root@db1.example.com systemctl restart %s\n";
+            String install = """
+                    scp quorate-setup/servers/db1.example.com.cnf root@db1.example.com:%szz-quorate.cnf
+                    ssh root@db1.example.com systemctl restart %s
+                    """;
             page.run("quorate init node1.example.com", 0);
 
             assertThat(page.run(NO_PASSWORD + PREPARE, 1)).contains("bind-address", "--ssh");
