@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param observer the node that made the latest probe; empty for this node
  * @param multiSource present if the server replicates from several clusters; {@code instance} then holds only the part
  *     that belongs to one cluster
+ * @param knownRunningAt the end of this node's earliest probe since which the server has certainly not restarted; empty if
+ *     only the last successful probe shows that
  */
 public record Observation(
         InstanceKey key,
@@ -34,7 +36,8 @@ public record Observation(
         int failedAttempts,
         Duration latency,
         Optional<String> observer,
-        Optional<MultiSource> multiSource) {
+        Optional<MultiSource> multiSource,
+        Optional<Instant> knownRunningAt) {
 
     /**
      * The data that a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
@@ -68,6 +71,7 @@ public record Observation(
                 failedAttempts,
                 latency,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -85,7 +89,8 @@ public record Observation(
                 failedAttempts,
                 latency,
                 Optional.of(node),
-                multiSource);
+                multiSource,
+                Optional.empty());
     }
 
     /** Returns the observation of a server that is known only by name and was never probed. */
@@ -116,7 +121,14 @@ public record Observation(
                 Optional.empty(),
                 Optional.empty(),
                 0,
-                Duration.between(startedAt, endedAt));
+                Duration.between(startedAt, endedAt),
+                Optional.empty(),
+                Optional.empty(),
+                observer.isEmpty()
+                                && instance.filter(earlier -> Restarts.isSameProcess(earlier, newInstance))
+                                        .isPresent()
+                        ? knownRunningAt.or(() -> lastSeen.map(time -> time.plus(latency)))
+                        : Optional.empty());
     }
 
     /** Returns the observation after a failed probe or ping. */
@@ -133,7 +145,8 @@ public record Observation(
                 failedAttempts + 1,
                 latency,
                 Optional.empty(),
-                multiSource);
+                multiSource,
+                knownRunningAt);
     }
 
     public Observation withInstance(Instance newInstance) {
@@ -149,7 +162,8 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                multiSource);
+                multiSource,
+                knownRunningAt);
     }
 
     /**
@@ -169,7 +183,8 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster)));
+                fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster)),
+                knownRunningAt);
     }
 
     /** The last successful probe with all channels and all GTIDs. */
@@ -211,7 +226,8 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                multiSource);
+                multiSource,
+                knownRunningAt);
     }
 
     /** Records the start of a probe. */
@@ -228,7 +244,8 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                multiSource);
+                multiSource,
+                knownRunningAt);
     }
 
     /** Whether a probe has started since the latest one ended. */

@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /**
  * Estimates a server's start time from its uptime, which needs neither the server's clock nor an earlier probe by this
- * node.
+ * node. Only {@link #wasRunningAt} is exact.
  */
 public final class Restarts {
 
@@ -24,6 +24,22 @@ public final class Restarts {
                                 probeStartedAt.plus(observation.latency()).minus(server.uptime())))
                 .filter(start -> start.plusSeconds(1).isAfter(moment))
                 .isPresent();
+    }
+
+    /** Whether two probes prove that the server has been running since before the given time. */
+    public static boolean wasRunningAt(Observation observation, Instant moment) {
+        return observation
+                .knownRunningAt()
+                .filter(time -> !time.isAfter(moment))
+                .isPresent();
+    }
+
+    /** Every start opens a new binary log file. False if that is unknown, or if the log was rotated. */
+    static boolean isSameProcess(Instance earlier, Instance later) {
+        BinlogCoordinates before = earlier.binaryLog().coordinates();
+        return !before.isEmpty()
+                && before.file().equals(later.binaryLog().coordinates().file())
+                && earlier.uptime().compareTo(later.uptime()) <= 0;
     }
 
     /** Whether a server that has just been probed is read-only, and has started within the given time. */

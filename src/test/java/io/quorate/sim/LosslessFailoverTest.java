@@ -26,11 +26,13 @@ import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -366,6 +368,54 @@ class LosslessFailoverTest {
             sim.faults().kill("db1");
 
             assertThat(isSuccessful(sim.awaitRecovery())).isTrue();
+        });
+    }
+
+    /** The restart ends just before a probe, so that the uptime cannot tell it from a later one. */
+    private static void restartDb2AndAwaitItsSemiSync(Simulation sim) {
+        Supplier<Optional<Instant>> lastSeen = () -> sim.cluster("db1")
+                .topology()
+                .member(sim.key("db2"))
+                .flatMap(member -> member.observation().lastSeen());
+        Optional<Instant> earlier = lastSeen.get();
+        sim.await("a probe of db2", () -> !lastSeen.get().equals(earlier));
+        sim.sleep(Duration.ofMillis(4_700));
+        sim.server("db2").setRelayLogRecovery(true);
+        sim.faults().kill("db2");
+        sim.faults().endOutage("db2");
+        sim.await("semi-sync on db2", () -> acknowledging(sim).contains("db2"));
+        sim.sleep(Duration.ofMillis(100));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailoverNeedsNoOperatorOnceARestartedAcknowledgerHasBeenProbed(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            LosslessChecks checks = startLossless(sim, "db2", "db3");
+            restartDb2AndAwaitItsSemiSync(sim);
+
+            sim.faults().kill("db1");
+
+            assertThat(isSuccessful(sim.awaitRecovery())).isTrue();
+            checks.check();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSecondRestartWithinTheResolutionOfTheUptimeIsNoticed(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            startLossless(sim, "db2", "db3", "db4");
+            restartDb2AndAwaitItsSemiSync(sim);
+            writeOnlyToRelayLogOfDb2(sim);
+
+            sim.faults().kill("db1");
+            sim.faults().kill("db2");
+            sim.faults().endOutage("db2");
+
+            assertRefused(sim, "db2");
         });
     }
 

@@ -12,6 +12,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.WriteCheckResult;
 import java.time.Duration;
@@ -168,6 +169,7 @@ public final class Supervisors {
             return;
         }
         handleSourceChange(observation);
+        probeSourceAfterRestart(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().involving(key);
         Observation observationWithCurrentSource =
                 Promotions.withoutReplacedSource(sourceChanges.withoutOutdatedSource(observation), recoveries);
@@ -211,6 +213,24 @@ public final class Supervisors {
                 .map(router.observations()::get)
                 .filter(sourceChanges::hasOutdatedSource)
                 .ifPresent(source -> router.route(sourceChanges.withoutOutdatedSource(source), Optional.empty()));
+    }
+
+    /** A failover doubts a semi-sync replica that has restarted since the last probe of its source. */
+    private void probeSourceAfterRestart(Observation replica) {
+        Observation source = replica.upstream().map(router.observations()::get).orElse(null);
+        boolean isInDoubt = source != null
+                && source.isLastCheckValid()
+                && replica.isLastCheckValid()
+                && !replica.isProbeRunning()
+                && replica.instance().orElseThrow().semiSync().isAvailable()
+                && source.instance().orElseThrow().semiSync().sourceEnabled()
+                && source.lastSeen()
+                        .filter(probedAt -> Restarts.mayHaveStartedAfter(replica, probedAt)
+                                && !Restarts.wasRunningAt(replica, probedAt))
+                        .isPresent();
+        if (isInDoubt) {
+            probers.probeNow(Set.of(source.key()));
+        }
     }
 
     private Observation withErrantGtids(Observation observation) {

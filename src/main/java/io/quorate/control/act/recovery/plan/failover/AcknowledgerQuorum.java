@@ -84,7 +84,8 @@ public final class AcknowledgerQuorum {
                 && failure.failedMember()
                         .observation()
                         .lastSeen()
-                        .map(probedAt -> Restarts.mayHaveStartedAfter(replica.observation(), probedAt))
+                        .map(probedAt -> Restarts.mayHaveStartedAfter(replica.observation(), probedAt)
+                                && !Restarts.wasRunningAt(replica.observation(), probedAt))
                         .orElse(true);
     }
 

@@ -5,6 +5,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import java.time.Duration;
@@ -96,6 +97,7 @@ public record RestartedReplicas(
     private static boolean mayHaveLostRelayLogs(Member replica, Instant primaryProbedAt) {
         Observation observation = replica.observation();
         return replica.instance()
+                .filter(instance -> !Restarts.wasRunningAt(observation, primaryProbedAt))
                 .filter(instance -> !instance.isBinlogServer() && !ApplierSettings.hasDurableRelayLogs(instance))
                 .flatMap(instance -> observation
                         .lastSeen()
