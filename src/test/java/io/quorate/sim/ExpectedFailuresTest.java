@@ -177,26 +177,9 @@ class ExpectedFailuresTest {
     /** The commit times in the binary logs would show that the replica has the new transactions. */
     @Test
     void aPrimaryThatRestartsIntactDuringItsForcedFailoverStillSeemsToHaveReusedGtids() {
-        assertFails(1927013, "WHOLE: the sound server a1");
-    }
-
-    /** The replica had left the acknowledgers before its restart, so it cannot have lost an acknowledged commit. */
-    @Test
-    void aReplicaThatHasJustEndedAPlannedRestartStillPreventsAFailover() {
-        assertFails(1919335, "RECOVER");
-    }
-
-    /** The replica has received the commits, but its stop has dropped their acknowledgement. */
-    @Test
-    void aForcedReconnectStillLeavesCommitsWaitingWithUnmanagedSemiSync() {
-        assertThat(Scenario.run(Plan.draw(2036998), 0).failure())
+        assertThat(Scenario.run(Plan.draw(1927013), 2).failure())
                 .get()
                 .asString()
-                .contains("DO_NO_HARM");
-    }
-
-    /** With two added faults. */
-    private static void assertFails(long seed, String violation) {
-        assertThat(Scenario.run(Plan.draw(seed), 2).failure()).get().asString().contains(violation);
+                .contains("WHOLE: the sound server a1");
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
@@ -11,12 +12,14 @@ import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A primary that stalls briefly stays the primary. Its replicas reconnect before their retry interval ends. */
@@ -56,6 +59,41 @@ class StallTest {
             sim.start();
 
             assertPrimaryKeepsItsRoleAfterAStall(sim, cluster);
+        });
+    }
+
+    /** A forced reconnect restarts the I/O thread twice, and the second restart can overtake an acknowledgement. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true", "MARIADB, true", "MARIADB, false"})
+    void aCommitWhoseAcknowledgementIsLostIsReleasedOnlyAfterAForcedReconnect(Flavor flavor, boolean hasStalled) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("primary", REPLICAS);
+            SimServer replica = sim.server("replica1");
+            replica.enableSemiSyncReplica();
+            sim.server("primary").enableSemiSyncSource(Duration.ofDays(1));
+            sim.configure(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS, 3);
+            sim.start();
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            if (hasStalled) {
+                sim.faults().beginOutage("primary", Outage.HANG);
+                sim.faults()
+                        .beforeStatement(statement -> true, () -> sim.faults().endOutage("primary"));
+                sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            }
+
+            Write write = sim.network().addClient("client").write(sim.server("primary"));
+            while (!replica.hasReceived(write)) {
+                sim.sleep(Duration.ofNanos(10_000));
+            }
+            replica.stopReplication(ReplicationThreads.IO);
+            replica.startReplication(ReplicationThreads.IO);
+            sim.sleep(Duration.ofMillis(400));
+
+            assertThat(write.isAcknowledged()).isFalse();
+            assertThat(sim.waitUntil(write::isAcknowledged, Duration.ofSeconds(20)))
+                    .isEqualTo(hasStalled);
+            assertThat(sim.recoveries()).isEmpty();
         });
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,6 +27,8 @@ public final class ForcedReconnects {
 
     /** The time for a failover to start. Commits wait meanwhile if the source resumes, so it is short. */
     private static final Duration FAILOVER_START_TIME = Duration.ofMillis(500);
+
+    private static final Duration RECENT = Duration.ofMinutes(1);
 
     public enum Purpose {
         /** The source is unreachable. A takeover that only waits for that source does not defer the reconnect. */
@@ -42,6 +45,7 @@ public final class ForcedReconnects {
 
     private final RecoveryServices services;
     private final Map<InstanceKey, Entry> unfinishedReconnects = new ConcurrentSkipListMap<>();
+    private final Map<InstanceKey, Instant> lastEndBySource = new ConcurrentHashMap<>();
 
     public ForcedReconnects(RecoveryServices services) {
         this.services = services;
@@ -81,6 +85,11 @@ public final class ForcedReconnects {
     boolean isRunning(InstanceKey replica) {
         Entry entry = unfinishedReconnects.get(replica);
         return entry != null && entry.retryAt().equals(Instant.MAX);
+    }
+
+    boolean hasRecentlyEndedFor(InstanceKey source) {
+        Instant endedAt = lastEndBySource.get(source);
+        return endedAt != null && endedAt.plus(RECENT).isAfter(services.tasks().instant());
     }
 
     /** Finishes a reconnect that another process began. Blocks the calling thread. */
@@ -129,6 +138,8 @@ public final class ForcedReconnects {
         } finally {
             services.activity().endReconnect(replica);
             Instant endedAt = services.tasks().instant();
+            lastEndBySource.values().removeIf(endedAt.minus(RECENT)::isAfter);
+            lastEndBySource.put(entry.reconnect().source(), endedAt);
             if (entry.reconnect().isUnfinished()) {
                 Duration delay =
                         result == ForcedReconnect.Result.TIMED_OUT_WHILE_STOPPING ? FAILOVER_START_TIME : RETRY_DELAY;

@@ -342,5 +342,10 @@ public final class Reconciler {
         public boolean isBeingMoved(InstanceKey replica) {
             return recoveries.isMoving(replica);
         }
+
+        @Override
+        public boolean hasReconnectedReplicaOf(InstanceKey source) {
+            return reconnects.hasRecentlyEndedFor(source);
+        }
     }
 }

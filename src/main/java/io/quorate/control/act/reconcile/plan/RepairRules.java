@@ -67,6 +67,7 @@ public final class RepairRules {
         DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         MISSING_ACKNOWLEDGER(Queue.OTHER, Trigger.PROBE),
+        DROPPED_ACKNOWLEDGEMENT(Queue.OTHER, Trigger.PROBE),
         DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE);
 
         private final Queue queue;
@@ -107,6 +108,7 @@ public final class RepairRules {
             case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
             case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
             case MISSING_ACKNOWLEDGER -> MissingAcknowledgerRule.nextRepair(facts);
+            case DROPPED_ACKNOWLEDGEMENT -> DroppedAcknowledgementRule.nextRepair(facts);
             case DURABILITY -> DurabilityRules.nextRepair(facts);
         };
     }

@@ -53,6 +53,9 @@ public record ServerFacts(
 
         /** Whether a recovery is running steps on the replica. */
         boolean isBeingMoved(InstanceKey replica);
+
+        /** Whether this node has made a replica reconnect to the server in the last minute. */
+        boolean hasReconnectedReplicaOf(InstanceKey source);
     }
 
     /** The server's latest observation, if that probe succeeded. */

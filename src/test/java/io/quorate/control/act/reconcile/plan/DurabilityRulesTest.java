@@ -40,6 +40,11 @@ class DurabilityRulesTest {
         public boolean isBeingMoved(InstanceKey replica) {
             return false;
         }
+
+        @Override
+        public boolean hasReconnectedReplicaOf(InstanceKey source) {
+            return false;
+        }
     }
 
     private final FakeLog log = new FakeLog();
