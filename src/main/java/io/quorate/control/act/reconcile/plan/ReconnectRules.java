@@ -1,7 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.control.act.operations.plan.server.SetReplicationPassword;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.OriginalNetTimeout;
@@ -34,22 +33,13 @@ final class ReconnectRules {
         boolean confirmsFailure = Optional.ofNullable(facts.observations().get(intent.source()))
                 .flatMap(Observation::failure)
                 .isPresent();
-        if (clusterIfChangesAllowed(facts, confirmsFailure).isEmpty()
-                || (!confirmsFailure && isSettingPassword(facts))) {
+        if (clusterIfChangesAllowed(facts, confirmsFailure).isEmpty()) {
             return Optional.empty();
         }
         return facts.latestValidObservation()
                 .flatMap(observation -> channelOf(facts, observation, intent.source()))
                 .<ServerRepair>map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel))
                 .or(() -> restoreNetTimeoutAfterPromotion(facts));
-    }
-
-    /** That operation sets the tag too, and starts the thread itself. */
-    private static boolean isSettingPassword(ServerFacts facts) {
-        return Optional.ofNullable(facts.state().metadata().maintenances().get(facts.key()))
-                .filter(lock ->
-                        lock.isActiveAt(facts.now()) && lock.reason().startsWith(SetReplicationPassword.DESCRIPTION))
-                .isPresent();
     }
 
     /** A promoted server has no thread to start. */

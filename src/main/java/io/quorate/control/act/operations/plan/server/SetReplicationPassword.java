@@ -31,9 +31,6 @@ import java.util.stream.Stream;
 public record SetReplicationPassword(InstanceKey key, Optional<InstanceKey> source, boolean allowsPause)
         implements Operation {
 
-    /** The start of the description, and so of the reason of the operation's lock. */
-    public static final String DESCRIPTION = "set the replication password of ";
-
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration APPLY_TIMEOUT_WHILE_COMMITS_WAIT = Duration.ofSeconds(2);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
@@ -45,7 +42,7 @@ public record SetReplicationPassword(InstanceKey key, Optional<InstanceKey> sour
 
     @Override
     public String describe() {
-        return DESCRIPTION + key;
+        return "set the replication password of " + key;
     }
 
     @Override
