@@ -179,6 +179,29 @@ class ChangeDuringRoleChangeTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFormerPrimaryThatRestartsWritableAsACandidateIsSetReadOnlyIfItIsNotPromoted(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            script.start();
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.awaitRecovery();
+            sim.server("db1").startReplication(ReplicationThreads.BOTH);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.hooks().set(HookPoint.FENCING, Duration.ofSeconds(12), values -> true);
+            sim.faults().kill("db2");
+            sim.sleep(Duration.ofSeconds(6));
+
+            script.restart("db1", /* isWritable= */ true, 0);
+            sim.faults().endOutage("db2");
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
     @Test
     void aStoppedCandidateThatAnOperatorHasStartedKeepsRunningIfAnotherIsPromoted() {
         RoleChangeScript.run(Flavor.MARIADB, script -> {

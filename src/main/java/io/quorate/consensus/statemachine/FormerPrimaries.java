@@ -43,10 +43,14 @@ public final class FormerPrimaries {
     private static boolean mayHaveBeenCandidate(RecoveryHistory history, ServerStatus status) {
         return !history.endedAttemptsSince(status.primary(), status.recoveryId())
                         .isEmpty()
-                && history.running().stream()
-                        .noneMatch(recovery -> recovery.intent()
-                                .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                                .equals(Optional.of(status.key())));
+                && !isCandidate(history, status.key());
+    }
+
+    private static boolean isCandidate(RecoveryHistory history, InstanceKey key) {
+        return history.running().stream()
+                .anyMatch(recovery -> recovery.intent()
+                        .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                        .equals(Optional.of(key)));
     }
 
     /** Empty unless the server's last change of role has replaced it. */
@@ -90,6 +94,19 @@ public final class FormerPrimaries {
                 .map(recovery -> Restarts.mayHaveStartedAfter(observation, recovery.startedAt()))
                 .orElseGet(() -> recorded.profile().isReadOnly()
                         && Restarts.mayHaveStartedAfter(observation, recorded.seenAt()));
+    }
+
+    /** Whether the server's record is still needed as evidence. A candidate needs it if its failover does not promote it. */
+    public static boolean needsEarlierRecord(ReplicatedState state, Observation observation) {
+        boolean isWritableReplica = observation
+                .instance()
+                .filter(server -> !server.isReadOnly() && server.isReplica())
+                .isPresent();
+        return hasRestartedWritable(state, observation)
+                || (isWritableReplica
+                        && isCandidate(state.recoveries(), observation.key())
+                        && statusOfDemotion(state.recoveries(), observation.key())
+                                .isPresent());
     }
 
     /** Whether the server is a former primary that is read-only, or that only a restart has made writable. */

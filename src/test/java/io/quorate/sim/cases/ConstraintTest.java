@@ -2,11 +2,14 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerLocation;
+import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
@@ -98,6 +101,25 @@ class ConstraintTest {
             sim.faults().kill("primary");
 
             cluster.assertRefused(cluster.awaitRecovery(), "FailMasterPromotionIfSQLThreadNotUpToDate");
+        });
+    }
+
+    @Test
+    void aStoppedMariaDbApplierGetsItsChanceBeforeUnappliedRelayLogsAreRefused() {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, Flavor.MARIADB, "replica1", "replica2");
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE, true);
+            sim.start();
+            sim.server("replica1").stopReplication(ReplicationThreads.SQL);
+            // Its SQL thread fails, and to protect its relay logs the failover is previewed before the freeze.
+            sim.faults().writeErrantTransaction("replica2");
+            cluster.awaitMoreRows(20);
+            sim.sleep(Duration.ofSeconds(6));
+
+            sim.faults().beginOutage("primary", Outage.ISOLATE);
+
+            assertThat(sim.waitUntil(sim.server("replica1")::isWritable, Duration.ofMinutes(3)))
+                    .isTrue();
         });
     }
 

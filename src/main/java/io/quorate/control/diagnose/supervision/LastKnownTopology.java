@@ -154,8 +154,7 @@ public final class LastKnownTopology {
                 && !mustKeepRecord
                 && log.supports(Formats.V2)
                 && !isUnprovenSubstitute(storedRecord, server)
-                // The record is the evidence for setting the server read-only again.
-                && !FormerPrimaries.hasRestartedWritable(log.state(), observation);
+                && !FormerPrimaries.needsEarlierRecord(log.state(), observation);
     }
 
     /** A MariaDB server is recognized by its recorded GTIDs, and a restart drops those of commits that it failed to log. */

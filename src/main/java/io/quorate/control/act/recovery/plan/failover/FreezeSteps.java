@@ -113,7 +113,8 @@ final class FreezeSteps {
     /**
      * The position that the steps for this replica are expected to read.
      *
-     * @param expectsProgress whether to assume that a small backlog is applied while the steps wait for it
+     * @param expectsProgress whether to assume that a small backlog is applied while the steps wait for it. That is always
+     *     assumed if the steps start the SQL thread, because no probe can show it before
      */
     ReplicaPosition expectedPosition(Candidate candidate, ReplicaPosition latest, boolean expectsProgress) {
         ReplicationChannel channel = keepsRelayLogsByStarting(candidate)
@@ -126,7 +127,7 @@ final class FreezeSteps {
                 : candidate.channel();
         Optional<GtidSet> applied = candidate
                 .executed()
-                .filter(executed -> expectsProgress
+                .filter(executed -> (expectsProgress || keepsRelayLogsByStarting(candidate))
                         && awaitsRelayLogs(candidate)
                         && latest.blockage().isEmpty())
                 .flatMap(executed -> channel.retrievedGtids()
