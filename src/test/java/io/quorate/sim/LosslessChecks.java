@@ -87,14 +87,15 @@ final class LosslessChecks implements SimRaft.Listener {
         long pollNanos = sim.configuration()
                 .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                 .toNanos();
+        List<String> hosts = write.acknowledgers().isEmpty() ? write.receivers() : write.acknowledgers();
         return cluster.recoveries().stream()
-                .filter(recovery -> write.receivers().stream()
+                .filter(recovery -> hosts.stream()
                         .allMatch(host ->
                                 sim.faults().hadOutage(sim.server(host), firstStartNanos(sim, recovery) - pollNanos)))
                 .filter(recovery -> recovery.successor().isPresent()
                         && recovery.failure().key().equals(write.server().key()))
                 .anyMatch(recovery -> write.acknowledgedAtNanos() > firstStartNanos(sim, recovery)
-                        && write.receivers().stream().allMatch(host -> wasLeftBehind(sim, sim.key(host), recovery)));
+                        && hosts.stream().allMatch(host -> wasLeftBehind(sim, sim.key(host), recovery)));
     }
 
     /** A resumed failover began with its first attempt. */

@@ -89,7 +89,7 @@ final class Commits {
             fallBackToAsync();
         }
         if (!isSemiSyncActive) {
-            finish(commit, /* isAcknowledgedByReplicas= */ false);
+            finish(commit, /* acknowledgers= */ List.of());
             return;
         }
         if (!semiSyncSettings.isLossless()) {
@@ -119,11 +119,11 @@ final class Commits {
         }
     }
 
-    private void finish(WaitingCommit commit, boolean isAcknowledgedByReplicas) {
+    private void finish(WaitingCommit commit, List<String> acknowledgers) {
         storage.commit(commit.transaction(), commit.isReplicated());
         Write write = commit.transaction().write();
         if (write != null && !commit.isReplicated()) {
-            write.markCommitted(isAcknowledgedByReplicas);
+            write.markCommitted(acknowledgers);
         }
         commit.onCommit().run();
     }
@@ -136,17 +136,21 @@ final class Commits {
         }
         while (!waitingCommits.isEmpty()
                 && isAcknowledgedByReplicas(waitingCommits.element().index())) {
-            finish(waitingCommits.remove(), /* isAcknowledgedByReplicas= */ true);
+            WaitingCommit commit = waitingCommits.remove();
+            finish(commit, acknowledgersOf(commit.index()));
         }
         completePendingReadOnly();
     }
 
     private boolean isAcknowledgedByReplicas(int index) {
-        int count = 0;
-        for (BinlogDumpThread binlogDumpThread : binlogDumpThreads) {
-            count += binlogDumpThread.hasAcknowledged(index) ? 1 : 0;
-        }
-        return count >= semiSyncSettings.waitForReplicas();
+        return acknowledgersOf(index).size() >= semiSyncSettings.waitForReplicas();
+    }
+
+    private List<String> acknowledgersOf(int index) {
+        return binlogDumpThreads.stream()
+                .filter(thread -> thread.hasAcknowledged(index))
+                .map(thread -> thread.replica.name())
+                .toList();
     }
 
     private void fallBackToAsync() {
@@ -157,7 +161,7 @@ final class Commits {
 
     private void releaseWaitingCommits() {
         while (!waitingCommits.isEmpty()) {
-            finish(waitingCommits.remove(), /* isAcknowledgedByReplicas= */ false);
+            finish(waitingCommits.remove(), /* acknowledgers= */ List.of());
         }
         completePendingReadOnly();
     }
@@ -280,7 +284,7 @@ final class Commits {
                 write.end(Write.State.UNKNOWN);
                 if (server.isMariaDb()) {
                     waitingCommits.remove(commit);
-                    finish(commit, /* isAcknowledgedByReplicas= */ false);
+                    finish(commit, /* acknowledgers= */ List.of());
                 }
             }
         }

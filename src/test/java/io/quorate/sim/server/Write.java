@@ -25,7 +25,7 @@ public final class Write {
     private final @Nullable String client;
     private State state = State.PENDING;
     private @Nullable Transaction transaction;
-    private boolean wasAcknowledgedByReplicas;
+    private List<String> acknowledgers = List.of();
     private boolean wasLoggedByReplica;
     private long acknowledgedAt;
     private final List<String> receivers = new ArrayList<>();
@@ -63,7 +63,13 @@ public final class Write {
 
     /** Whether the client got its acknowledgement after enough semi-sync replicas had acknowledged the write. */
     public boolean wasAcknowledgedByReplicas() {
-        return isAcknowledged() && wasAcknowledgedByReplicas;
+        return isAcknowledged() && !acknowledgers.isEmpty();
+    }
+
+    /** The names of the replicas whose acknowledgements completed the commit. Empty if it did not wait for any. */
+    public List<String> acknowledgers() {
+        server.network.eventQueue.advance();
+        return acknowledgers;
     }
 
     /** Empty unless the write has reached the binary log. */
@@ -121,8 +127,8 @@ public final class Write {
         wasLoggedByReplica = server.channel.exists();
     }
 
-    void markCommitted(boolean isAcknowledgedByReplicas) {
-        wasAcknowledgedByReplicas = isAcknowledgedByReplicas;
+    void markCommitted(List<String> acknowledgingReplicas) {
+        acknowledgers = acknowledgingReplicas;
         acknowledgedAt = server.now();
         end(canReachServer() ? State.ACKNOWLEDGED : State.UNKNOWN);
     }
