@@ -15,6 +15,7 @@ import io.quorate.sim.server.Statement.Kind;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -199,6 +200,34 @@ class ChangeDuringRoleChangeTest {
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
             assertThat(sim.server("db1").isReadOnly()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aCandidateThatHasOvertakenItsIntermediateSourceStillReplicatesIfItIsNotPromoted(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db3", "db4");
+            sim.addReplica("db2", "db4");
+            sim.configure(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS, List.of());
+            script.start();
+            sim.faults().beginOutage("db4", Outage.HANG);
+            sim.sleep(Duration.ofSeconds(90));
+            Write missed = script.commit("db1");
+            sim.await("the row on db3", () -> sim.server("db3").hasRowOf(missed));
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.CHANGE_SOURCE), () -> sim.faults().endOutage("db1"));
+            sim.faults().beginOutage("db1", Outage.ISOLATE);
+            sim.await("the catch-up of db2", () -> sim.server("db2").hasRowOf(missed));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+
+            sim.faults().slowApplier("db4", Duration.ofSeconds(5));
+            sim.faults().endOutage("db4");
+            sim.sleep(Duration.ofMinutes(2));
+
+            script.awaitCluster("db1", "db2", "db3", "db4");
         });
     }
 

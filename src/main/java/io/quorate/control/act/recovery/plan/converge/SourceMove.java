@@ -71,6 +71,9 @@ final class SourceMove {
         if (input.blockage().filter(Blockage::preventsStop).isPresent()) {
             return threads.before(new Wait(input.blockage().get().describe()));
         }
+        if (mayBeRejectedByIntermediateSource()) {
+            return threads.before(new Wait("it may be ahead of " + wanted));
+        }
         if (!input.mayDiscardRelayLogs()) {
             return threads.before(new Wait("no reachable server has the transactions in its relay logs"));
         }
@@ -80,6 +83,18 @@ final class SourceMove {
                         Step.ChangeSource.byGtid(key, channel.name(), wanted, channel.gtidMode())),
                 channel.name(),
                 wanted);
+    }
+
+    /** MariaDB stops the I/O thread of a replica that is ahead of its source, as a candidate is after its catch-up. */
+    private boolean mayBeRejectedByIntermediateSource() {
+        return entry.isOfFailover()
+                && input.server().version().isMariaDb()
+                && !wanted.equals(input.intent().primary())
+                && input.others()
+                        .probe(wanted)
+                        .filter(source ->
+                                !source.isReplica() || extraTransactions(source).isEmpty())
+                        .isEmpty();
     }
 
     private boolean mayBeBelowNewPrimary() {
