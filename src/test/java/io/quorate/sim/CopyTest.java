@@ -10,6 +10,7 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -30,6 +31,7 @@ import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -475,6 +478,32 @@ class CopyTest {
                     .filteredOn(run -> run.point() == HookPoint.COPY)
                     .hasSize(PendingCopy.MAX_ATTEMPTS);
             assertThat(sim.server("db1").source()).isEmpty();
+        });
+    }
+
+    /** The clone is so short that the server's last record still shows it writable. */
+    @Test
+    void aServerWithAnUnfinishedCopyIsNeverMadeWritable() {
+        Simulation.run(sim -> {
+            sim.network().setCloneTime(Duration.ofMillis(300));
+            sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+            start(sim, Flavor.MYSQL);
+            sim.network().addServer("db4", Flavor.MYSQL);
+            sim.commit(new FleetChange.Discover(new TreeSet<>(Set.of(sim.key("db4")))));
+            sim.sleep(Duration.ofSeconds(2));
+            for (int attempt = 0; attempt < 20; attempt++) {
+                sim.faults()
+                        .onStatement(
+                                RoleChangeScript.on("db4", Statement.Kind.CHANGE_SOURCE)
+                                        .or(RoleChangeScript.on("db4", Statement.Kind.CHANGE_CHANNEL)),
+                                StatementOutcome.FAIL);
+            }
+
+            var unused = beginAdding(sim);
+            sim.await("the start of the copy", sim.server("db4")::isReadOnly);
+
+            assertThat(sim.waitUntil(sim.server("db4")::isWritable, LONGER_THAN_ANY_RETRY))
+                    .isFalse();
         });
     }
 }

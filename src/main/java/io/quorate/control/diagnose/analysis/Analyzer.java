@@ -151,14 +151,17 @@ public final class Analyzer {
 
     /**
      * The state of a locked server may be an intermediate state of the operation, so only the loss of a primary justifies
-     * an action. The recipient of a copy has no source and restarts, but is no primary.
+     * an action. The recipient of a copy has no source and restarts, but is no primary, even after its copy has failed.
      */
     private static boolean isLeftToOperation(Facts facts) {
         Annotations annotations = facts.member().annotations();
-        boolean isLostPrimary = !facts.isReachable()
-                && (facts.isPrimary() || facts.isCoPrimary())
-                && facts.replicaCounts().count() > 0
-                && !annotations.tags().containsKey(Claim.COPY_TAG);
+        boolean looksLikePrimary = facts.isPrimary() || facts.isCoPrimary();
+        if (looksLikePrimary && annotations.tags().containsKey(Claim.COPY_TAG)) {
+            return true;
+        }
+        boolean isLostPrimary = looksLikePrimary
+                && !facts.isReachable()
+                && facts.replicaCounts().count() > 0;
         return annotations
                         .maintenance()
                         .filter(lock -> lock.isActiveAt(facts.now()) && lock.isLockAt(facts.now()))

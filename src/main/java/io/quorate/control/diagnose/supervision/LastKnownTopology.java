@@ -19,6 +19,7 @@ import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.claims.Claim;
 import io.quorate.model.intent.ClusterIntent;
 import java.time.Instant;
 import java.util.Comparator;
@@ -277,6 +278,7 @@ public final class LastKnownTopology {
         boolean isSamePrimary = !server.isReplica()
                 && storedRecord.identity().matches(server)
                 && isOnlyPrimary(key)
+                && !hasTag(key, Claim.COPY_TAG)
                 && !log.state().recoveries().serverStatuses().isFenced(key);
         if (isTagged) {
             if (!isSamePrimary || !server.isReadOnly()) {

@@ -16,6 +16,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
+import io.quorate.model.claims.Claim;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -58,6 +59,12 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     }
 
     private Optional<Refusal> findRefusal(Instance instance, PlanContext planContext) {
+        if (planContext
+                .member(key)
+                .filter(member -> member.annotations().tags().containsKey(Claim.COPY_TAG))
+                .isPresent()) {
+            return refusal(key + " is no primary: a copy to it has not finished");
+        }
         Optional<PrimaryRole> roleBeforeRestart = planContext.member(key).flatMap(PrimaryRole::pendingRestore);
         if (!instance.isReadOnly()) {
             if (roleBeforeRestart
