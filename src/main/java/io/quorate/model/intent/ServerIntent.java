@@ -48,6 +48,7 @@ public record ServerIntent(
 
     public record Threads(boolean io, boolean sql) {
         public static final Threads NONE = new Threads(/* io= */ false, /* sql= */ false);
+        public static final Threads ONLY_IO = new Threads(/* io= */ true, /* sql= */ false);
         public static final Threads BOTH = new Threads(/* io= */ true, /* sql= */ true);
 
         public static Threads startedIn(ReplicationChannel channel) {
@@ -128,9 +129,17 @@ public record ServerIntent(
         return role == Role.REPLICA && !threads.io();
     }
 
+    /** A takeover, unlike a recovery from a failure, never starts an SQL thread that it found stopped. */
+    public boolean keepsSqlThreadStopped() {
+        return kind == RecoveryKind.TAKEOVER && role == Role.REPLICA && threads.equals(Threads.ONLY_IO);
+    }
+
     /** A promotion or a failover's repointing may have stopped the SQL thread again. The I/O thread alone then shows the start. */
     public boolean isStartedByHand(Instance server) {
         Threads started = server.channel().map(Threads::startedIn).orElse(Threads.NONE);
+        if (keepsSqlThreadStopped()) {
+            return started.sql();
+        }
         boolean mayHaveStoppedSql = role == Role.CANDIDATE || (isOfFailover() && !isRollback());
         return isNeverStartedOn(server) && started.io() && (started.sql() || mayHaveStoppedSql);
     }

@@ -68,7 +68,7 @@ record ThreadStart(ConvergenceInput input) {
             steps.remove(0);
         }
         boolean isBack = isPreviousSource(source);
-        if (wanted.io() && !isBack) {
+        if (wanted.io() && !isBack && (wanted.sql() || !input.entry().keepsSqlThreadStopped())) {
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
         } else if (wanted.io()) {
             steps.add(new Step.StartReplication(key, channel, wanted.sql() ? Step.Threads.BOTH : Step.Threads.IO));

@@ -27,6 +27,7 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryProxies;
 import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
@@ -222,7 +223,7 @@ final class PlannedTakeover implements Procedure {
                             server,
                             plan.pausedReplicas().contains(key)
                                     ? ServerIntent.Threads.BOTH
-                                    : ServerIntent.Threads.NONE));
+                                    : threadsOfUnpausedServer(server)));
         }
         intent.add(plan.pair().target().instance().orElseThrow(), ServerIntent.Threads.BOTH);
         intent.update(
@@ -239,6 +240,14 @@ final class PlannedTakeover implements Procedure {
         intent.proposePromotion(plan.pausedReplicas(), plan.target());
         abortIfInterrupted(intent.awaitCommit());
         abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
+    }
+
+    /** A replica whose SQL thread is stopped keeps receiving. */
+    private static ServerIntent.Threads threadsOfUnpausedServer(Instance server) {
+        return server.channel()
+                .map(ServerIntent.Threads::startedIn)
+                .filter(ServerIntent.Threads.ONLY_IO::equals)
+                .orElse(ServerIntent.Threads.NONE);
     }
 
     private void moveReplicasBelowTarget() throws TakeoverAborted {
