@@ -8,7 +8,9 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.LostCommits;
+import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
@@ -228,6 +230,54 @@ class ChangeDuringRoleChangeTest {
             sim.sleep(Duration.ofMinutes(2));
 
             script.awaitCluster("db1", "db2", "db3", "db4");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailoverDoesNotWaitForTransactionsThatItsDonorHasLostInARestart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
+            sim.faults()
+                    .beforeStatement(
+                            on("db2", Kind.CHANGE_SOURCE), () -> script.restart("db3", /* isWritable= */ false, 1));
+
+            Write lost = script.killPrimaryAheadOf("db2");
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(40)))
+                    .isTrue();
+            assertThat(sim.server("db2").hasRowOf(lost)).isFalse();
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, false", "MYSQL, true", "MARIADB, false", "MARIADB, true"})
+    void aResumedTakeoverKeepsTheThreadsOfAReplicaWhoseSqlThreadWasStopped(Flavor flavor, boolean isStartedMeanwhile) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            script.start();
+            sim.server("db3").stopReplication(ReplicationThreads.SQL);
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            sim.faults().beforeStatement(on("db3", Kind.STOP_REPLICATION), () -> {
+                if (isStartedMeanwhile) {
+                    sim.faults().startReplica("db3");
+                }
+                script.crashLeader();
+            });
+
+            var unused = sim.takeOver("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofMinutes(1));
+
+            ReplicationChannel channel = sim.server("db3").instance().channel().orElseThrow();
+            assertThat(channel.source()).isEqualTo(sim.key("db2"));
+            assertThat(channel.ioThread().isRunning()).isTrue();
+            assertThat(channel.sqlThread().isRunning()).isEqualTo(isStartedMeanwhile);
         });
     }
 

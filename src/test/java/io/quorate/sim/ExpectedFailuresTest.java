@@ -182,4 +182,13 @@ class ExpectedFailuresTest {
                 .asString()
                 .contains("WHOLE: the sound server a1");
     }
+
+    /** Semi-sync has kept the commits of both servers waiting, so either server could be opened. */
+    @Test
+    void aLosslessFailoverWithoutASuccessorStillLeavesBothServersReadOnly() {
+        assertThat(Scenario.run(Plan.draw(2083860), 2).failure())
+                .get()
+                .asString()
+                .contains("WHOLE: no server is writable");
+    }
 }

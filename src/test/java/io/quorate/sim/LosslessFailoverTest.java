@@ -564,4 +564,26 @@ class LosslessFailoverTest {
             checks.check();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void noReplicaIsPromotedIfTheDonorLosesTheOnlyCopyOfACommitInARestart(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            startLossless(sim, "db2", "db3");
+            sim.setPromotionRule("db2", PromotionRule.PREFER);
+            sim.sleep(SEVERAL_PROBES);
+            sim.faults()
+                    .beforeStatement(
+                            RoleChangeScript.on("db2", Statement.Kind.CHANGE_SOURCE),
+                            () -> script.restart("db3", /* isWritable= */ false, 5));
+
+            Write lost = script.killPrimaryAheadOf("db2");
+            sim.sleep(Duration.ofMinutes(2));
+
+            assertThat(sim.server("db3").hasRowOf(lost)).isFalse();
+            assertThat(sim.servers()).noneMatch(server -> server.isUp() && server.isWritable());
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+        });
+    }
 }

@@ -14,6 +14,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -190,6 +191,16 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
             alternativeMeasurement = Optional.of(frozenMeasurement);
             return;
         }
+        for (InstanceKey donor : new TreeSet<>(stallEvaluator.donors())) {
+            ReplicaPosition position = freshPositions.get(donor);
+            if (position != null && hasLostTransactionsSinceFreeze(position)) {
+                String reason = "it has lost transactions since the failover read its position";
+                context.record(donor + " can no longer supply " + candidate + ": " + reason + "; choosing again");
+                alternativeMeasurement =
+                        Optional.of(frozenMeasurement.withPosition(position).withExcludedCandidate(donor, reason));
+                return;
+            }
+        }
         // Do not keep the exclusion of replicas that did not answer just now: they may answer when the failover stops
         // and reads the replicas again.
         alternativeMeasurement = stallEvaluator
@@ -214,6 +225,22 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                             position.blockage().ifPresent(cause -> blockingClients.release(position.key(), cause)));
         }
         isStallReported = true;
+    }
+
+    /** A restart can cost a replica its relay logs and its last commits. Waiting does not bring them back. */
+    private boolean hasLostTransactionsSinceFreeze(ReplicaPosition donor) {
+        return Optional.ofNullable(frozenMeasurement.positions().get(donor.key()))
+                .flatMap(this::received)
+                .flatMap(before -> received(donor).filter(now -> !now.contains(before)))
+                .isPresent();
+    }
+
+    private Optional<GtidSet> received(ReplicaPosition position) {
+        return position.executed()
+                .map(executed -> channelsInCluster(position).stream()
+                        .flatMap(channel -> channel.retrievedGtids().stream())
+                        .filter(retrieved -> retrieved.getClass() == executed.getClass())
+                        .reduce(executed, GtidSet::union));
     }
 
     /** Whether something has stopped the I/O thread that the catch-up started. Waiting would not help. */
