@@ -541,7 +541,7 @@ class ClusterConvergenceTest {
     @ValueSource(
             longs = {
                 108659, 109951, 108489, 110314, 1302423, 1663752, 1665255, 1844130, 1909767, 1968204, 1991726, 2000474,
-                2016975, 2020682, 2036998, 2043904, 2044401, 2065484, 2079197
+                2016975, 2020682, 2036998, 2043904, 2044401, 2065484, 2079197, 2099735
             })
     void theClusterEndsWhole(long seed) {
         assertThat(Scenario.run(Plan.draw(seed), 0).failure()).isEmpty();

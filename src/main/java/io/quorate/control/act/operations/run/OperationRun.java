@@ -224,7 +224,8 @@ final class OperationRun {
     }
 
     private PurgedGtids probe(Topology knownTopology, OperationScope scope) {
-        Topology probedTopology = new TopologyProbe(connections, tasks).refresh(knownTopology, scope.serversToProbe());
+        Topology probedTopology = new TopologyProbe(connections, tasks)
+                .refreshAfterReconnects(knownTopology, scope.serversToProbe(), services.log());
         NavigableSet<InstanceKey> sources = new TreeSet<>(scope.serversToProbe());
         sources.removeAll(scope.serversToChange());
         return PurgedGtids.read(probedTopology, sources, connections);

@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.run;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterScope;
@@ -12,11 +13,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReservedTags;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +35,8 @@ import java.util.function.Function;
  * @param timeout after this time a server counts as unreachable, and its connection is closed
  */
 public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration timeout) {
+
+    private static final Duration RECONNECT_POLL_INTERVAL = Duration.ofMillis(50);
 
     /** Uses a timeout that suits an operator's request. */
     public TopologyProbe(ServerConnections connections, Tasks tasks) {
@@ -63,6 +69,34 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
             }
         }
         return Topology.of(knownTopology.name(), observations, annotations(knownTopology));
+    }
+
+    /**
+     * As {@link #refresh}, but probes the replicas again that a forced reconnect may have stopped for a moment. A plan would
+     * leave such a replica stopped, as if an operator had stopped it.
+     */
+    public Topology refreshAfterReconnects(Topology knownTopology, Collection<InstanceKey> keys, ReplicatedLog log) {
+        Topology probed = refresh(knownTopology, keys);
+        List<InstanceKey> halfStopped = keys.stream()
+                .filter(key -> probed.member(key)
+                        .flatMap(Member::channel)
+                        .filter(channel -> channel.ioThread() == ThreadState.STOPPED
+                                && channel.sqlThread().isRunning())
+                        .isPresent())
+                .toList();
+        Deadline deadline = tasks.deadline(timeout);
+        while (halfStopped.stream().anyMatch(key -> isReconnecting(key, log)) && !deadline.isExpired()) {
+            tasks.sleep(RECONNECT_POLL_INTERVAL);
+        }
+        return halfStopped.isEmpty() ? probed : refresh(probed, halfStopped);
+    }
+
+    private static boolean isReconnecting(InstanceKey replica, ReplicatedLog log) {
+        return log.state()
+                .metadata()
+                .tags()
+                .getOrDefault(replica, Collections.emptySortedMap())
+                .containsKey(ReservedTags.FORCED_RECONNECT_TAG);
     }
 
     private Observation probe(Member member, Topology knownTopology, Instant startedAt) {

@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -29,13 +28,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
-import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,8 +59,6 @@ final class TakeoverPreflight {
      */
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration RECONNECT_POLL_INTERVAL = Duration.ofMillis(50);
-
     private final RecoveryServices services;
     private final TakeoverPolicy policy;
     private final ServerConnections connections;
@@ -90,7 +84,11 @@ final class TakeoverPreflight {
     }
 
     Topology probe(Topology knownTopology, List<InstanceKey> servers) {
-        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT).refresh(knownTopology, servers);
+        return topologyProbe().refresh(knownTopology, servers);
+    }
+
+    private TopologyProbe topologyProbe() {
+        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT);
     }
 
     /**
@@ -100,7 +98,11 @@ final class TakeoverPreflight {
      */
     Findings plan(TakeoverRequest request, Topology knownTopology, boolean isDryRun) {
         TakeoverPlanner planner = new TakeoverPlanner(policy);
-        Topology currentTopology = afterReconnects(probe(knownTopology));
+        Topology currentTopology = topologyProbe()
+                .refreshAfterReconnects(
+                        knownTopology,
+                        knownTopology.members().stream().map(Member::key).toList(),
+                        services.log());
         Checked<TakeoverPair> checkedPair = planner.choose(request, currentTopology);
         if (checkedPair.refusal().isPresent()) {
             return refused(checkedPair.refusal().get(), currentTopology);
@@ -142,34 +144,6 @@ final class TakeoverPreflight {
                                 services.activity().proxiesOf(plan.primary()).findRisks())
                         : result,
                 currentTopology);
-    }
-
-    /**
-     * Probes the replicas again that a forced reconnect may have stopped for a moment. A move would leave such a replica
-     * stopped, as if an operator had stopped it.
-     */
-    private Topology afterReconnects(Topology probed) {
-        List<InstanceKey> halfStopped = probed.members().stream()
-                .filter(member -> member.channel()
-                        .filter(channel -> channel.ioThread() == ThreadState.STOPPED
-                                && channel.sqlThread().isRunning())
-                        .isPresent())
-                .map(Member::key)
-                .toList();
-        Deadline deadline = services.tasks().deadline(PROBE_TIMEOUT);
-        while (halfStopped.stream().anyMatch(this::isReconnecting) && !deadline.isExpired()) {
-            services.tasks().sleep(RECONNECT_POLL_INTERVAL);
-        }
-        return halfStopped.isEmpty() ? probed : probe(probed, halfStopped);
-    }
-
-    private boolean isReconnecting(InstanceKey replica) {
-        return services.log()
-                .state()
-                .metadata()
-                .tags()
-                .getOrDefault(replica, Collections.emptySortedMap())
-                .containsKey(ReservedTags.FORCED_RECONNECT_TAG);
     }
 
     /** A proxy that misses the takeover would keep sending writes to a read-only server. */
