@@ -218,8 +218,10 @@ public final class Supervisors {
     /** A failover doubts a semi-sync replica that has restarted since the last probe of its source. */
     private void probeSourceAfterRestart(Observation replica) {
         Observation source = replica.upstream().map(router.observations()::get).orElse(null);
-        boolean isInDoubt = source != null
-                && source.isLastCheckValid()
+        if (source == null) {
+            return;
+        }
+        boolean isInDoubt = source.isLastCheckValid()
                 && replica.isLastCheckValid()
                 && !replica.isProbeRunning()
                 && replica.instance().orElseThrow().semiSync().isAvailable()
