@@ -496,8 +496,9 @@ class HaProxyRuntimeApiIT {
         return new ProxyState(List.of(key(writer)), List.of(key(reader)), isHeld);
     }
 
+    /** An ephemeral port may be in use on another loopback address, to which a test moves the server. */
     private static ServerSocket listen() throws IOException {
-        ServerSocket socket = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        ServerSocket socket = new ServerSocket(FreePort.allocate(), 100, InetAddress.getLoopbackAddress());
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
     }
