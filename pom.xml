@@ -36,6 +36,7 @@
     <netty.version>4.1.142.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <binlog-connector.version>0.41.5</binlog-connector.version>
     <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
     <lanterna.version>3.1.5</lanterna.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -349,6 +350,18 @@
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
       <version>${re2j.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.debezium</groupId>
+      <artifactId>mysql-binlog-connector-java</artifactId>
+      <version>${binlog-connector.version}</version>
+      <exclusions>
+        <!-- Only compressed transactions need it, and a rewind refuses those. -->
+        <exclusion>
+          <groupId>com.github.luben</groupId>
+          <artifactId>zstd-jni</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -156,6 +156,7 @@ final class CommandArguments implements PathTemplate.Resolver {
             case "position" -> get(Option.BINLOG).map(CommandArguments::parseBinlogPosition);
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));
             case "clone" -> flagValue(Option.CLONE);
+            case "rewind" -> flagValue(Option.REWIND);
             case "force" -> flagValue(Option.FORCE);
             case "exact" -> flagValue(Option.EXACT);
             case "donor" -> get(Option.DONOR).map(this::parseServer).map(donor -> List.of(donor.toString()));

@@ -47,11 +47,17 @@ final class CopyCommand {
         this.client = QuorateClient.forOneQuestion(settings);
     }
 
-    /** In a script, {@code rejoin --clone} sends a single request and prints neither plan nor progress. */
+    /**
+     * In a script, {@code rejoin} sends a single request and prints neither plan nor progress. With {@code --rewind --yes} it
+     * prints both, because the plan's ID is the confirmation.
+     */
     static boolean appliesTo(Command command, CommandArguments arguments, Terminal terminal) {
         boolean showsCopy = switch (command.name()) {
             case "add-replica", "rebuild" -> true;
-            case "rejoin" -> arguments.isSet(Option.CLONE) && terminal.canAskOnErrorStream();
+            case "rejoin" ->
+                arguments.isSet(Option.REWIND)
+                        ? terminal.canAskOnErrorStream() || arguments.isSet(Option.YES)
+                        : arguments.isSet(Option.CLONE) && terminal.canAskOnErrorStream();
             default -> false;
         };
         return showsCopy && !arguments.has(Option.DRY_RUN);
@@ -92,7 +98,7 @@ final class CopyCommand {
 
     private String showPlan(Command command, String path) {
         String planId = confirmation.showPlan(command, client, path);
-        print("Starting. The copy continues if you stop this client.");
+        print("Starting. The operation continues if you stop this client.");
         return planId;
     }
 

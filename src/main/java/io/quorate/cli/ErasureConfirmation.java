@@ -16,7 +16,7 @@ record ErasureConfirmation(Terminal terminal, CommandArguments arguments, Style 
     private static final Map<String, Predicate<CommandArguments>> ERASING_COMMANDS = Map.of(
             "add-replica", arguments -> arguments.isSet(Option.ERASE),
             "rebuild", arguments -> true,
-            "rejoin", arguments -> arguments.isSet(Option.CLONE),
+            "rejoin", arguments -> arguments.isSet(Option.CLONE) || arguments.isSet(Option.REWIND),
             "gtid-errant-reset-master", arguments -> true);
 
     static boolean appliesTo(Command command) {

@@ -38,6 +38,7 @@ enum Option {
     COLOR("auto|always|never", "default: auto, which respects NO_COLOR"),
     DRY_RUN("", "shows the plan without running it"),
     CLONE("", "replaces all data on the former primary with a clone of its successor"),
+    REWIND("", "undoes the errant transactions of the former primary, without a copy"),
     ERASE("", "confirms that add-replica or rebuild may delete all data on the server"),
     DISCARD_ERRANT("", "rebuilds a server even if its errant transactions cannot be exported"),
     BANDWIDTH("MIB", "limits a copy to this many MiB per second"),

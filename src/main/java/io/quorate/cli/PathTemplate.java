@@ -22,6 +22,7 @@ record PathTemplate(String text) {
                 "reason",
                 "pattern",
                 "clone",
+                "rewind",
                 "force",
                 "exact",
                 "erase",

@@ -52,6 +52,9 @@ public enum ServerGrant {
     CLONE_DONOR(Feature.CLONE, "BACKUP_ADMIN", "", "Clone from a server"),
     CLONE_RECIPIENT(Feature.CLONE, "CLONE_ADMIN", "", "Clone to a server"),
     CLONE_PLUGIN(Feature.CLONE, "INSERT", "", "Install the clone plugin"),
+    READ_ROWS(Feature.REWIND, "SELECT", "SELECT", "Compare the rows that a rewind undoes"),
+    LIST_FOREIGN_KEYS(Feature.REWIND, "", "REFERENCES", "Find the foreign keys that cascade"),
+    APPLY_ROWS(Feature.REWIND, "BINLOG_ADMIN", "BINLOG REPLAY", "Undo rows with `BINLOG` statements"),
     ADMIN_INTERFACE(
             Feature.ADMIN_INTERFACE,
             "SERVICE_CONNECTION_ADMIN",
@@ -70,6 +73,7 @@ public enum ServerGrant {
         RELAX_SYNCING,
         PSEUDO_GTID,
         CLONE,
+        REWIND,
         ADMIN_INTERFACE;
 
         /** The name on the command line and in the manual. */
@@ -193,7 +197,7 @@ public enum ServerGrant {
 
     private boolean existsInMySql(ServerVersion version) {
         return switch (this) {
-            case SHUTDOWN -> version.isAtLeast(8, 0, 0);
+            case SHUTDOWN, READ_ROWS, APPLY_ROWS -> version.isAtLeast(8, 0, 0);
             case ADMIN_INTERFACE -> version.isAtLeast(8, 0, 14);
             case KILL_APPLIER -> version.isAtLeast(8, 0, 16);
             case CLONE_DONOR, CLONE_RECIPIENT, CLONE_PLUGIN -> version.hasClonePlugin();
@@ -207,7 +211,7 @@ public enum ServerGrant {
         return switch (this) {
             case READ_ONLY -> !version.isMariaDb() || !version.isAtLeast(10, 11, 0);
             case SYNCING -> true;
-            case REPLICATION, SEMI_SYNC_SOURCE, SEMI_SYNC_REPLICA, PURGE, KILL, DEFINER ->
+            case REPLICATION, SEMI_SYNC_SOURCE, SEMI_SYNC_REPLICA, PURGE, KILL, DEFINER, APPLY_ROWS ->
                 !version.isMariaDb() || !version.isAtLeast(11, 0, 1);
             default -> false;
         };

@@ -82,6 +82,9 @@ export function topologyCommands(cluster, server) {
         const clone = destructive("Deletes all data on this server and copies it from a donor.");
         const more = { ...clone, id: "rejoin-clone", fields: plain.fields };
         commands.push(plain, operation(server, "rejoin", "Rejoin by clone", more, { isCloned: "true" }));
+        const undo = destructive("Undoes the transactions that only this server has, and deletes its binary logs.");
+        const rewind = { ...undo, id: "rejoin-rewind", fields: plain.fields };
+        commands.push(operation(server, "rejoin", "Rejoin by rewind", rewind, { rewind: "true" }));
         commands.push(rebuild(cluster, server));
     } else if (server.key === cluster.primary) {
         commands.push(takeover(cluster), forceFailover(cluster));

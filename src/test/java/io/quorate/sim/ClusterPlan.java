@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,10 +29,14 @@ record ClusterPlan(
 
     private static final int MAX_REPLICAS = 4;
 
-    static ClusterPlan draw(Dice dice, String name, boolean isRecommended, Episode.Mix mix) {
+    static ClusterPlan draw(
+            Dice dice, String name, boolean isRecommended, Episode.Mix mix, boolean hasRewindIncidents) {
         List<Episode> episodes = new ArrayList<>();
         for (int left = mix == Episode.Mix.LONG && dice.oneIn(2) ? 2 : 1; left > 0; left--) {
-            episodes.add(Episode.draw(dice, mix));
+            episodes.add(
+                    hasRewindIncidents && dice.oneIn(6)
+                            ? new Episode(Set.of(), Incident.UNACKNOWLEDGED_COMMITS, dice.seed())
+                            : Episode.draw(dice, mix));
         }
         Incident first = episodes.get(0).incident();
         int directReplicas = dice.pick(List.of(1, 2, 2, 2, 2, 3, 3, 4));

@@ -36,6 +36,8 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     /** A copy from its erasure until its record is removed. */
     private record Copy(ErasureCoverage command, long epoch) {}
 
+    private static final String IN_REWIND = "has GTIDs that do not match its rewound rows";
+
     private final Simulation sim;
     private final ErasurePermissions permissions;
     private final Path exportDirectory;
@@ -188,6 +190,42 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     }
 
     @Override
+    public void beforeUndo(SimServer server, List<Write> writes) {
+        List<ErasurePermission> granted = permissions.useForRewind(server);
+        if (granted.isEmpty()) {
+            fail(Invariant.ERASURE_PERMITTED, server, "was rewound, but no request or policy allows that now");
+            return;
+        }
+        for (Write write : writes) {
+            if (write.isAcknowledged() && !isDiscarded(write.id(), granted)) {
+                fail(Invariant.ERASURE_PERMITTED, server, "had the acknowledged " + write + " undone unconfirmed");
+            } else if (!exportedWrites().contains(write.id())) {
+                fail(Invariant.UNIQUE_ROWS_SAVED, server, "had " + write + " undone, which no export holds");
+            }
+        }
+        checkNoReplicas(server);
+        checkNotInUse(server);
+        copies.putIfAbsent(
+                server,
+                new Copy(granted.get(granted.size() - 1).command(), sim.raft().epoch()));
+        incompleteCopies.putIfAbsent(server, IN_REWIND);
+    }
+
+    @Override
+    public void beforeRewindsReset(SimServer server, List<Write> writes) {
+        checkNoReplicas(server);
+        checkNotInUse(server);
+        if (writes.stream().anyMatch(server::hasRowOf)) {
+            fail(Invariant.COPY_COMPLETE, server, "lost the GTIDs of errant rows that it still has");
+        }
+    }
+
+    @Override
+    public void onRewound(SimServer server) {
+        incompleteCopies.remove(server, IN_REWIND);
+    }
+
+    @Override
     public void onCopied(SimServer server, SimServer donor) {
         boolean isDiverged = donor.source()
                 .flatMap(sim.network()::find)
@@ -222,8 +260,16 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     }
 
     private void countFinished(SimServer server, Copy copy) {
-        sim.recordCoverage(ErasureCoverage.FINISHED_COPY);
         sim.recordCoverage(copy.command());
+        if (PendingCopy.parse(sim.tags(server.name()).getOrDefault(PendingCopy.FINISHED_TAG, ""))
+                .filter(PendingCopy::isRewind)
+                .isPresent()) {
+            if (copy.epoch() != sim.raft().epoch()) {
+                sim.recordCoverage(ErasureCoverage.RESUMED_REWIND);
+            }
+            return;
+        }
+        sim.recordCoverage(ErasureCoverage.FINISHED_COPY);
         sim.recordCoverage(
                 server.flavor() == Flavor.MYSQL ? ErasureCoverage.FINISHED_CLONE : ErasureCoverage.FINISHED_HOOK);
         if (copy.epoch() != sim.raft().epoch()) {

@@ -15,6 +15,10 @@ public enum ErasureCoverage {
     /** Another leader than the one that began a copy finished it. */
     RESUMED_COPY,
     BINARY_LOG_RESET,
+    REJOIN_BY_REWIND,
+    AUTOMATIC_REWIND,
+    /** Another leader than the one that began a rewind finished it. */
+    RESUMED_REWIND,
     /** An erased server had rows that no other server had, and an export held them. */
     EXPORTED_ROWS,
     DISCARDED_ROWS,

@@ -5,10 +5,14 @@ import io.quorate.model.LostTransactions;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** The incidents that may end with an erasure. The methods block. */
 final class ErasureIncidents {
@@ -159,6 +163,55 @@ final class ErasureIncidents {
         if (dice.oneIn(2) && !primary.isRetired() && !ErasurePermissions.isCopyUnderWay(sim, primary)) {
             rebuild(primary);
         }
+    }
+
+    /** The primary fails while commits wait for its replicas. It returns, and a policy or an operator rewinds it. */
+    void rewindPrimary() {
+        SimServer primary = cluster.primary();
+        if (dice.oneIn(10)) {
+            primary.logStatements();
+        }
+        cluster.replicas().forEach(replica -> faults.delayReceiver(replica.name(), Duration.ofMillis(600)));
+        sim.sleep(Duration.ofMillis(500));
+        if (!replace(primary, dice.oneIn(6) ? Outage.HANG : Outage.KILL)) {
+            return;
+        }
+        sim.sleep(dice.millis(0, 1_000));
+        faults.restart(primary.name(), dice.oneIn(8), dice.oneIn(10) ? dice.between(1, 8) : 0);
+        if (dice.oneIn(8)) {
+            faults.writeErrantTransaction(primary.name());
+        }
+        interruptRewind(primary, () -> sim.sleep(REACTION_TIME));
+        if (!dice.oneIn(4)
+                && !primary.isRetired()
+                && !cluster.primary().isNewAtAddress()
+                && !ErasurePermissions.isCopyUnderWay(sim, primary)) {
+            interruptRewind(
+                    primary,
+                    () -> operator.rewind(primary.name(), cluster.primary().name(), !dice.oneIn(4)));
+        }
+    }
+
+    /** Also injects faults at the statements that change rows and GTIDs, which {@link #disturb} leaves alone. */
+    private void interruptRewind(SimServer server, Runnable work) {
+        AtomicInteger statementsLeft = new AtomicInteger(dice.between(1, 4));
+        Predicate<Statement> isHit = statement -> statement.server() == server
+                && statement.kind() == Statement.Kind.CHANGE_HISTORY
+                && statementsLeft.decrementAndGet() == 0;
+        switch (dice.between(1, 6)) {
+            case 1 -> faults.onStatement(isHit, dice.pick(List.of(StatementOutcome.values())));
+            case 2 -> faults.beforeStatement(isHit, () -> faults.crashLeader(dice.millis(100, 5_000)));
+            case 3 ->
+                faults.beforeStatement(isHit, () -> {
+                    faults.kill(server.name());
+                    faults.runAfter(dice.millis(100, 1_000), () -> faults.restart(server.name(), dice.oneIn(4), 0));
+                });
+            case 4, 5 -> steps.atStep(server.name(), dice.between(1, 4), () -> injectFault(server));
+            default -> {}
+        }
+        work.run();
+        statementsLeft.set(0);
+        steps.cancel(server.name());
     }
 
     /** Returns whether the primary got a successor. If not, the primary is back. */

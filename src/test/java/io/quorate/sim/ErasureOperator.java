@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.plan.provision.AddReplica;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.RejoinByClone;
+import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.sim.server.SimServer;
@@ -76,6 +77,25 @@ final class ErasureOperator {
                 Consent.DISCARD);
     }
 
+    /** @param confirms whether the operator reviews a dry run, and so gives up the rows that the server has by then */
+    Optional<OperationReport> rewind(String host, String below, boolean confirms) {
+        Operation rewind = new Rewind(sim.key(host), sim.key(below), /* isAutomatic= */ false);
+        Optional<String> planId = Optional.empty();
+        if (confirms) {
+            CompletableFuture<OperationReport> dryRun = sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(new OperationRequest(rewind, "operator", /* isDryRun= */ true, Optional.empty()))
+                    .toCompletableFuture();
+            sim.waitUntil(dryRun::isDone, PATIENCE);
+            if (!(dryRun.getNow(null) instanceof OperationReport.Previewed previewed)) {
+                return Optional.ofNullable(dryRun.getNow(null));
+            }
+            planId = Optional.of(previewed.preview().planId());
+        }
+        return run(rewind, planId, host, ErasureCoverage.REJOIN_BY_REWIND, confirms ? Consent.DISCARD : Consent.NONE);
+    }
+
     Optional<OperationReport> resetErrantGtids(String host) {
         return run(new ForgetErrant(sim.key(host)), host, ErasureCoverage.BINARY_LOG_RESET, Consent.DISCARD);
     }
@@ -84,8 +104,13 @@ final class ErasureOperator {
         return new CopyOptions(consent != Consent.NONE, consent == Consent.DISCARD, 0, Optional.empty(), false);
     }
 
-    /** Empty if no report arrives. */
     private Optional<OperationReport> run(Operation operation, String host, ErasureCoverage command, Consent consent) {
+        return run(operation, Optional.empty(), host, command, consent);
+    }
+
+    /** Empty if no report arrives. */
+    private Optional<OperationReport> run(
+            Operation operation, Optional<String> planId, String host, ErasureCoverage command, Consent consent) {
         List<SimServer> serversBefore = sim.servers();
         SimNode leader = sim.awaitLeader();
         if (!sim.servers().containsAll(serversBefore)) {
@@ -108,7 +133,7 @@ final class ErasureOperator {
                 () -> !endedAt.isDone() || sim.clock().nanoTime() - endedAt.join() < LATE_COMMIT_NANOS));
         CompletableFuture<OperationReport> report = leader.controlPlane()
                 .operations()
-                .run(OperationRequest.of(operation, "operator"))
+                .run(new OperationRequest(operation, "operator", /* isDryRun= */ false, planId))
                 .toCompletableFuture();
         var unused = report.thenRun(() -> endedAt.complete(sim.clock().nanoTime()));
         sim.waitUntil(() -> report.isDone() || leader.tasks().isCrashed(), PATIENCE);

@@ -11,7 +11,8 @@ import java.util.function.Predicate;
  * @param server the server itself, and not its address
  * @param allowsRows whether the server may hold data
  * @param earlierWriteCount the number of writes in the whole simulation before this permission
- * @param discardedWrites the IDs of the writes whose loss has been accepted
+ * @param discardedWrites the IDs of the writes whose loss has been accepted; for a rewind, those whose undo has been
+ *     confirmed
  * @param isRequestOpen false once only the record of a copy can keep the permission alive
  */
 record ErasurePermission(
@@ -26,7 +27,13 @@ record ErasurePermission(
         return command == ErasureCoverage.AUTOMATIC_CLONE || command == ErasureCoverage.AUTOMATIC_REBUILD;
     }
 
+    boolean isForRewind() {
+        return command == ErasureCoverage.REJOIN_BY_REWIND || command == ErasureCoverage.AUTOMATIC_REWIND;
+    }
+
     boolean covers(Erasure erasure) {
-        return server == erasure.server() && erasure.donor().isEmpty() == (command == ErasureCoverage.BINARY_LOG_RESET);
+        return server == erasure.server()
+                && !isForRewind()
+                && erasure.donor().isEmpty() == (command == ErasureCoverage.BINARY_LOG_RESET);
     }
 }

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The permissions that are in force. Each one lapses when its request and its copy have ended. */
 final class ErasurePermissions implements SimRaft.Listener {
@@ -37,10 +39,17 @@ final class ErasurePermissions implements SimRaft.Listener {
 
     /** The permissions that allow the erasure, oldest first. They count as used from now on. */
     List<ErasurePermission> use(Erasure erasure) {
+        return use(permission -> permission.covers(erasure));
+    }
+
+    List<ErasurePermission> useForRewind(SimServer server) {
+        return use(permission -> permission.server() == server && permission.isForRewind());
+    }
+
+    private List<ErasurePermission> use(Predicate<ErasurePermission> isCovering) {
         removeLapsed();
-        List<ErasurePermission> covering = permissions.stream()
-                .filter(permission -> permission.covers(erasure))
-                .toList();
+        List<ErasurePermission> covering =
+                permissions.stream().filter(isCovering).toList();
         usedPermissions.addAll(covering);
         return covering;
     }
@@ -93,10 +102,10 @@ final class ErasurePermissions implements SimRaft.Listener {
         boolean discardsAll = onReturn.equals("clone");
         if (!result.isSuccessful()) {
             sim.recordCoverage(ErasureCoverage.UNSUCCESSFUL_FAILOVER);
-        } else if (discardsAll || onReturn.equals("rebuild")) {
+        } else if (discardsAll || onReturn.equals("rebuild") || onReturn.equals("rewind")) {
             grant(new ErasurePermission(
                     failedServer,
-                    discardsAll ? ErasureCoverage.AUTOMATIC_CLONE : ErasureCoverage.AUTOMATIC_REBUILD,
+                    ErasureCoverage.valueOf("AUTOMATIC_" + onReturn.toUpperCase(Locale.ROOT)),
                     /* allowsRows= */ true,
                     sim.network().writes().size(),
                     write -> discardsAll,

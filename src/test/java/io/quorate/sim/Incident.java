@@ -30,7 +30,9 @@ enum Incident {
     DIVERGED_PRIMARY(10),
     REUSED_GTIDS(2),
     ROWS_IN_RELAY_LOG(4),
-    ERRANT_GTID_RESET(2);
+    ERRANT_GTID_RESET(2),
+    /** The primary fails while commits wait for replicas, and returns. {@link Plan} chooses this incident. */
+    UNACKNOWLEDGED_COMMITS(0);
 
     private final int weight;
 
@@ -66,6 +68,12 @@ enum Incident {
                         dice.pick(List.of("attach", "clone", "clone", "rebuild", "rebuild")),
                         "durability",
                         dice.oneIn(4) ? "lossless" : "unmanaged");
+            case UNACKNOWLEDGED_COMMITS ->
+                Map.of(
+                        "onReturn",
+                        dice.oneIn(5) ? "attach" : "rewind",
+                        "durability",
+                        dice.oneIn(5) ? "unmanaged" : "lossless");
             case ROWS_IN_RELAY_LOG, REUSED_GTIDS ->
                 Map.of("onReturn", dice.pick(List.of("attach", "clone", "rebuild")), "durability", "unmanaged");
             case NEW_REPLICA, REBUILT_REPLICA ->
@@ -95,6 +103,7 @@ enum Incident {
             case REUSED_GTIDS -> new ErasureIncidents(stage).reuseGtids();
             case ROWS_IN_RELAY_LOG -> new ErasureIncidents(stage).keepRowsInRelayLog();
             case ERRANT_GTID_RESET -> new ErasureIncidents(stage).resetErrantGtids();
+            case UNACKNOWLEDGED_COMMITS -> new ErasureIncidents(stage).rewindPrimary();
         }
     }
 }

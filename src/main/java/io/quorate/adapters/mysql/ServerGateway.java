@@ -143,6 +143,8 @@ public interface ServerGateway extends AutoCloseable {
 
     Cloning cloning();
 
+    Rewinding rewinding();
+
     ServerLifecycle lifecycle();
 
     /** Closes the connection; the next call reconnects. Never throws, and blocks only briefly. */

@@ -155,5 +155,8 @@ public interface ServerWriter extends ServerGateway {
     Cloning.Writer cloning();
 
     @Override
+    Rewinding.Writer rewinding();
+
+    @Override
     ServerLifecycle.Writer lifecycle();
 }

@@ -282,6 +282,7 @@ public final class PrepareCommand implements Callable<Integer> {
                     Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN))
                             || !config.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
                                     .isEmpty();
+                case REWIND -> config.get(RecoveryKeys.AUTOMATIC_REJOIN).equals("rewind");
                 case ADMIN_INTERFACE -> false;
             };
             if (isConfigured) {

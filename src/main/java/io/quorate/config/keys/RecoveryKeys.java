@@ -165,7 +165,7 @@ public final class RecoveryKeys {
                     + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
                     + " server returns within a minute of the failover.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.choice(
-                    "AutomaticRejoin", "never", "never", "attach", "clone", "rebuild")
+                    "AutomaticRejoin", "never", "never", "attach", "clone", "rebuild", "rewind")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
@@ -174,7 +174,9 @@ public final class RecoveryKeys {
                     + " possible. If that is not possible for an old primary, Quorate [DELETES ALL ITS DATA](erasure.md#automatic-erasure)"
                     + " and copies the cluster's data with MySQL's clone plugin. Its errant transactions are lost unless"
                     + " `ErrantTransactionsDirectory` is set. With `\"rebuild\"`, Quorate always exports them first, and then"
-                    + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`.");
+                    + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`. With `\"rewind\"`,"
+                    + " Quorate attaches the server, and first [undoes](recovery/rewind.md) the errant transactions of an old"
+                    + " primary if no client saw them succeed.");
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)
             .doc("Directory in which the leader saves a server's errant transactions before a"

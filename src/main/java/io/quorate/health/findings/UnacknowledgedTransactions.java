@@ -4,7 +4,6 @@ import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Instance;
-import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
@@ -25,13 +24,10 @@ final class UnacknowledgedTransactions {
         if (errant == null
                 || returned == null
                 || server.isReplaced()
-                || LostTransactions.isTaggedWithReusedGtids(member)
-                || LosslessEnd.of(member)
-                        .filter(end -> end.covers(errant, returned))
-                        .flatMap(end -> facts.topology()
-                                .primary()
-                                .flatMap(Member::instance)
-                                .filter(end::hasNoLossOn))
+                || facts.topology()
+                        .primary()
+                        .flatMap(Member::instance)
+                        .filter(primary -> LosslessEnd.provesUnacknowledged(member, errant, primary))
                         .isEmpty()) {
             return List.of();
         }

@@ -59,8 +59,9 @@ final class ReusedGtidTags {
         for (ServerStatus status : history.serverStatuses().all()) {
             if (status.isFenced()) {
                 fleet.member(status.key())
-                        .filter(member ->
-                                member.isLastCheckValid() && !LostTransactions.isTaggedWithReusedGtids(member))
+                        .filter(member -> member.isLastCheckValid()
+                                && !LostTransactions.isTaggedWithReusedGtids(member)
+                                && !isBeingRewound(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
                 fleet.member(status.key())
@@ -98,6 +99,13 @@ final class ReusedGtidTags {
         return server.instance()
                 .flatMap(instance -> instance.gtid().binlogStart())
                 .map(start -> new MetadataChange.PutTag(key, LostTransactions.INTACT_TAG, start.id()));
+    }
+
+    /** Its binary log begins without GTIDs for a moment, which looks like a restart that has lost them all. */
+    private static boolean isBeingRewound(Member server) {
+        return PendingCopy.inTags(server.annotations().tags())
+                .filter(copy -> copy.isRewind() && copy.phase() != PendingCopy.Phase.FAILED)
+                .isPresent();
     }
 
     /** The fence itself suspends semi-sync for a moment, so only a later probe counts. */
@@ -170,7 +178,12 @@ final class ReusedGtidTags {
     /** If no replica is, a change of leader has lost the knowledge of which one holds the lost transactions. */
     private static boolean isMarkedOrCopied(Member replica) {
         Map<String, String> tags = replica.annotations().tags();
-        return tags.containsKey(ReplicationGap.TAG) || tags.containsKey(PendingCopy.FINISHED_TAG);
+        return tags.containsKey(ReplicationGap.TAG)
+                || Optional.ofNullable(tags.get(PendingCopy.FINISHED_TAG))
+                        .filter(tag -> PendingCopy.parse(tag)
+                                .filter(PendingCopy::isRewind)
+                                .isEmpty())
+                        .isPresent();
     }
 
     private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {

@@ -28,4 +28,15 @@ public final class UnreplicatedTransactions {
                 mariaDbState -> otherExecuted.fold(
                         oracleSet -> mariaDbState, otherState -> otherState.notProvablyContained(mariaDbState)));
     }
+
+    /** The transactions of {@code executed} that the other server has too. */
+    public static GtidSet commonPart(GtidSet executed, GtidSet otherExecuted) {
+        if (executed instanceof MariaDbGtidSet state && otherExecuted instanceof MariaDbGtidSet otherState) {
+            return MariaDbGtidSet.of(state.lastGtids().stream()
+                    .flatMap(gtid -> otherState.lastOf(gtid.domain(), gtid.server()).stream()
+                            .map(last -> last.sequence() < gtid.sequence() ? last : gtid))
+                    .toList());
+        }
+        return executed.subtract(of(executed, otherExecuted));
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.model.health;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.gtid.GtidSet;
@@ -34,6 +35,20 @@ public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) 
     public String toTag() {
         return binlogFile
                 + successorsGtids.map(gtids -> SEPARATOR + gtids.toLine()).orElse("");
+    }
+
+    /**
+     * Whether no client saw these errant transactions of a returned primary succeed.
+     *
+     * @param primary the cluster's current primary, or one of its replicas
+     */
+    public static boolean provesUnacknowledged(Member formerPrimary, GtidSet errant, Instance primary) {
+        return !LostTransactions.isTaggedWithReusedGtids(formerPrimary)
+                && of(formerPrimary)
+                        .flatMap(end -> formerPrimary
+                                .instance()
+                                .filter(returned -> end.covers(errant, returned) && end.hasNoLossOn(primary)))
+                        .isPresent();
     }
 
     /** Whether the current primary has every commit that the failed one has acknowledged. */

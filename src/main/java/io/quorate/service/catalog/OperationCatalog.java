@@ -7,6 +7,7 @@ import static io.quorate.service.catalog.OperationOption.number;
 import static io.quorate.service.catalog.OperationOption.seconds;
 import static io.quorate.service.catalog.OperationOption.text;
 
+import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.control.act.operations.plan.gtid.DisableGtid;
 import io.quorate.control.act.operations.plan.gtid.EnableGtid;
@@ -43,6 +44,7 @@ import io.quorate.control.act.operations.plan.provision.AddReplica;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.RejoinByClone;
+import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.DelayReplication;
 import io.quorate.control.act.operations.plan.server.EndQuery;
 import io.quorate.control.act.operations.plan.server.FlushLogs;
@@ -79,6 +81,7 @@ public final class OperationCatalog {
 
     private static final OperationOption<String> PATTERN = text("pattern").withDefault("");
     private static final OperationOption<Boolean> CLONED = flag("isCloned").withDefault(false);
+    private static final OperationOption<Boolean> REWIND = flag("rewind").withDefault(false);
     private static final OperationOption<Boolean> ERASE = flag("erase").withDefault(false);
     private static final OperationOption<Boolean> DISCARD_ERRANT =
             flag("discardErrant").withDefault(false);
@@ -112,11 +115,10 @@ public final class OperationCatalog {
             kind(
                             "rejoin server below",
                             "Makes a former primary that is back online replicate from its successor",
-                            args -> args.get(CLONED)
-                                    ? RejoinByClone.requested(args.key(), args.target())
-                                    : new Rejoin(args.key(), args.target()),
-                            CLONED)
-                    .destructiveIf(CLONED)
+                            OperationCatalog::rejoin,
+                            CLONED,
+                            REWIND)
+                    .destructiveIf(List.of(CLONED, REWIND))
                     .withV1Command("rejoin", "Instance %s rejoined below %s")
                     .withV1Command("rejoin/", "Instance %s rejoined"),
             kind(
@@ -393,6 +395,18 @@ public final class OperationCatalog {
                     .withV1Command("kill-query/:process", "Query killed on: %s"));
 
     private OperationCatalog() {}
+
+    private static Operation rejoin(OperationKind.Arguments args) {
+        if (args.get(CLONED) && args.get(REWIND)) {
+            throw new IllegalArgumentException("a rejoin can clone or rewind, but not both");
+        }
+        if (args.get(REWIND)) {
+            return new Rewind(args.key(), args.target(), /* isAutomatic= */ false);
+        }
+        return args.get(CLONED)
+                ? RejoinByClone.requested(args.key(), args.target())
+                : new Rejoin(args.key(), args.target());
+    }
 
     private static CopyOptions copyOptions(OperationKind.Arguments args) {
         Optional<InstanceKey> donor = Optional.of(args.get(DONOR))

@@ -85,8 +85,9 @@ public record OperationKind(
         return withHostMatch(givenOptions -> HostMatch.EXACT);
     }
 
-    OperationKind destructiveIf(OperationOption<Boolean> flag) {
-        return withHostMatch(givenOptions -> flag.read(givenOptions) ? HostMatch.EXACT : HostMatch.SUBSTRING);
+    OperationKind destructiveIf(List<OperationOption<Boolean>> flags) {
+        return withHostMatch(givenOptions ->
+                flags.stream().anyMatch(flag -> flag.read(givenOptions)) ? HostMatch.EXACT : HostMatch.SUBSTRING);
     }
 
     /**

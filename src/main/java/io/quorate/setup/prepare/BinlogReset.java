@@ -42,6 +42,7 @@ record BinlogReset(InstanceKey key, Fleet planned) {
                 List.of(),
                 Optional.empty(),
                 /* holdsLostBinlogTail= */ false,
-                /* canExport= */ false);
+                /* canExport= */ false,
+                Optional.empty());
     }
 }

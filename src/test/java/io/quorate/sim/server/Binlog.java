@@ -71,11 +71,11 @@ final class Binlog {
         }
     }
 
-    void reset() {
+    void reset(int firstFileNumber) {
         files.clear();
         entries.clear();
         loggedGtids.clear();
-        lastFileNumber = 0;
+        lastFileNumber = firstFileNumber - 1;
         rotate();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,5 +17,14 @@ public record Erasure(SimServer server, Optional<SimServer> donor) {
 
         /** Called when the server has received all of the donor's data. */
         default void onCopied(SimServer server, SimServer donor) {}
+
+        /** Called while the server still has the rows that a rewind removes, unless an earlier attempt has removed them. */
+        default void beforeUndo(SimServer server, List<Write> writes) {}
+
+        /** Called before a rewind deletes the binary logs that hold these errant writes. */
+        default void beforeRewindsReset(SimServer server, List<Write> writes) {}
+
+        /** Called when the server has its GTID set again. */
+        default void onRewound(SimServer server) {}
     }
 }

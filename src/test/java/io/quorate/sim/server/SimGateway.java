@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
@@ -412,6 +413,11 @@ public final class SimGateway implements ServerWriter {
     @Override
     public ServerLifecycle.Writer lifecycle() {
         return new SimLifecycle(connection);
+    }
+
+    @Override
+    public Rewinding.Writer rewinding() {
+        return new SimRewinding(connection);
     }
 
     @Override

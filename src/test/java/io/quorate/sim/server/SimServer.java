@@ -639,6 +639,11 @@ public final class SimServer {
         return ids;
     }
 
+    /** From now on, no rewind can undo the server's transactions. */
+    public void logStatements() {
+        storage.logsStatements = true;
+    }
+
     /** Whether this server, or one from which it was copied, lost rows through {@link #deleteRowsUnlogged}. */
     public boolean hasDeletedRows() {
         return storage.hasDeletedRows;

@@ -1,6 +1,8 @@
 package io.quorate.sim.server;
 
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.rewind.RewindTarget;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,12 +28,18 @@ final class Storage {
     Optional<SimCloning.Clone> lastClone = Optional.empty();
     int erasures;
     boolean hasDeletedRows;
+    /** Stands for {@code binlog_format=MIXED}, which rules out a rewind. */
+    boolean logsStatements;
+
+    /** The model needs every GTID, but a MariaDB state names only the last ones. */
+    private Gtids gtidsAfterRewind;
 
     Storage(Flavor flavor, int serverId) {
         this.flavor = flavor;
         this.serverId = serverId;
         this.binlog = new Binlog(flavor);
         this.committedGtids = new Gtids(flavor);
+        this.gtidsAfterRewind = new Gtids(flavor);
     }
 
     TransactionId nextId() {
@@ -77,8 +85,34 @@ final class Storage {
         return hasLostReplicatedTransaction;
     }
 
+    void resetForRewind(RewindTarget target) {
+        gtidsAfterRewind = binlog.loggedGtids.copy();
+        for (int i = binlog.firstIndex(); i < binlog.size(); i++) {
+            TransactionId id = binlog.get(i).transaction().id();
+            if (!UnreplicatedTransactions.of(id.toSet(flavor), target.gtids()).isEmpty()) {
+                gtidsAfterRewind.remove(id);
+            }
+        }
+        resetBinlog((int) target.resetFileNumber());
+    }
+
+    /** MariaDB's {@code SET gtid_binlog_state} is another reset, and MySQL's {@code SET gtid_purged} begins a new file. */
+    void restoreAfterRewind() {
+        if (flavor == Flavor.MARIADB) {
+            binlog.reset(1);
+            lastCommitted = slavePos;
+        } else {
+            binlog.rotate();
+        }
+        addPurged(gtidsAfterRewind);
+    }
+
     void resetBinlog() {
-        binlog.reset();
+        resetBinlog(1);
+    }
+
+    private void resetBinlog(int firstFileNumber) {
+        binlog.reset(firstFileNumber);
         committedGtids.clear();
         sequenceFloor = 0;
     }

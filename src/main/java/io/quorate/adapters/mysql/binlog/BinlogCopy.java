@@ -30,7 +30,7 @@ public final class BinlogCopy {
 
     public static final int FIRST_EVENT_POSITION = MAGIC.length;
 
-    private static final long POSITION_MASK = 0xffff_ffffL;
+    static final long POSITION_MASK = 0xffff_ffffL;
 
     private final FileChannel channel;
     private final OutputStream out;

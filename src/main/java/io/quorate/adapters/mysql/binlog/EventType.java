@@ -30,6 +30,7 @@ final class EventType {
     /** MySQL 8.3 and later. */
     static final int TAGGED_GTID = 42;
 
+    static final int MARIADB_ANNOTATE_ROWS = 160;
     static final int MARIADB_GTID = 162;
     static final int MARIADB_START_ENCRYPTION = 164;
     static final int MARIADB_COMPRESSED_QUERY = 165;

@@ -153,6 +153,32 @@ public final class RawEvent {
                 .order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    byte[] bodyBytes() {
+        ByteBuffer body = body();
+        byte[] copy = new byte[body.remaining()];
+        body.get(copy);
+        return copy;
+    }
+
+    /** For a format description event: an event of the same server in this format, without a position. */
+    RawEvent newEvent(int type, byte[] body) {
+        boolean needsChecksum = announcesChecksums();
+        int size = HEADER_BYTES + body.length + (needsChecksum ? CHECKSUM_BYTES : 0);
+        ByteBuffer event = ByteBuffer.allocate(size)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(bytes, 0, SIZE_OFFSET)
+                .put(TYPE_OFFSET, (byte) type)
+                .putInt(size)
+                .position(HEADER_BYTES)
+                .put(body);
+        if (needsChecksum) {
+            CRC32 checksum = new CRC32();
+            checksum.update(event.array(), 0, event.position());
+            event.putInt((int) checksum.getValue());
+        }
+        return new RawEvent(event.array(), needsChecksum);
+    }
+
     void writeTo(OutputStream out) throws IOException {
         out.write(bytes);
     }

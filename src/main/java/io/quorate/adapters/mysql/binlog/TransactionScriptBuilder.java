@@ -24,7 +24,6 @@ final class TransactionScriptBuilder {
      */
     private static final long MAX_BYTES = 32L << 20;
 
-    private static final int TABLE_ID_AND_FLAGS_BYTES = 8;
     private static final int ROW_FLAGS_OFFSET = 6;
     private static final int STATEMENT_END_FLAG = 1;
 
@@ -146,10 +145,8 @@ final class TransactionScriptBuilder {
     }
 
     private static String readTableName(ByteBuffer body) {
-        body.position(TABLE_ID_AND_FLAGS_BYTES);
-        String schema = RawEvent.readLossyText(body, body.get() & 0xff);
-        body.get();
-        return quoteIdentifier(schema) + "." + quoteIdentifier(RawEvent.readLossyText(body, body.get() & 0xff));
+        TableMap.Name name = TableMap.readName(body);
+        return quoteIdentifier(name.schema()) + "." + quoteIdentifier(name.table());
     }
 
     private static String quoteIdentifier(String text) {

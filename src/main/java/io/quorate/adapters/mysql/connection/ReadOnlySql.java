@@ -24,7 +24,7 @@ final class ReadOnlySql {
     private static final Pattern ALLOWED = Pattern.compile(
             "[\\s(]*+(?:(?:SELECT|SHOW)\\b(?!.*\\b(?:OUTFILE|DUMPFILE)\\b).*"
                     + "|WITH\\b(?!.*\\b(?:UPDATE|DELETE|OUTFILE|DUMPFILE)\\b).*"
-                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|lock_wait_timeout)\\b)"
+                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|lock_wait_timeout|time_zone)\\b)"
                     + "(?!.*\\b(?:GLOBAL|PERSIST)).*)?",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
 

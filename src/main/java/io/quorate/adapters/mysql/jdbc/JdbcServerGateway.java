@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.TransactionHistory;
@@ -346,6 +347,11 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     @Override
     public Cloning.Writer cloning() {
         return cloning;
+    }
+
+    @Override
+    public Rewinding.Writer rewinding() {
+        return new JdbcRewinding(new TimedCalls(), commands, this::readStatus, binaryLogs, guard::close);
     }
 
     @Override

@@ -13,11 +13,13 @@ import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.RejoinByClone;
+import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.StopReplica;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
 import io.quorate.model.InstanceKey;
@@ -123,6 +125,10 @@ final class RejoinAction {
         OperationReport report = runOperation(new Rejoin(key, status.primary()));
         Optional<Operation> copy = allowedCopy();
         if (report instanceof OperationReport.Refused refused
+                && refused.refusal().code() == RefusalCode.ERRANT_TRANSACTIONS
+                && mayRewind()) {
+            report = runOperation(new Rewind(key, status.primary(), /* isAutomatic= */ true));
+        } else if (report instanceof OperationReport.Refused refused
                 && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
                 && copy.isPresent()) {
             // The dry run keeps the timeline from announcing an erasure that the gate refuses.
@@ -149,7 +155,7 @@ final class RejoinAction {
             return Optional.empty();
         }
         return switch (policy().recovery().lostServers().rejoinMode()) {
-            case NEVER, ATTACH -> Optional.empty();
+            case NEVER, ATTACH, REWIND -> Optional.empty();
             case CLONE -> {
                 // This policy accepts the loss of errant transactions only if there is no place to save them.
                 boolean isExportOptional = policy().values()
@@ -163,6 +169,13 @@ final class RejoinAction {
                         key, status.primary(), CopyOptions.automatic(/* isExportOptional= */ false, bandwidth)));
             }
         };
+    }
+
+    private boolean mayRewind() {
+        return policy().recovery().lostServers().rejoinMode() == RejoinMode.REWIND
+                && !status.has(ServerStatus.Flag.REJOIN_REFUSED)
+                && status.failed().equals(key)
+                && now().isBefore(repair.deadline());
     }
 
     private ClusterPolicy policy() {

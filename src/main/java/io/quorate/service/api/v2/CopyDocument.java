@@ -13,16 +13,19 @@ public record CopyDocument(
         @ApiDoc("Null if the server has never received a copy.")
         Optional<CopyState> copy) {
 
-    @ApiDoc("A running, failed or finished copy. A new leader continues a running copy.")
+    @ApiDoc("A running, failed or finished copy or rewind. A new leader continues a running copy.")
     public record CopyState(
             @ApiDoc("The same for all attempts of one copy.")
             String id,
 
-            @ApiDoc("One of cloning, restarting, hooks, retrying, attaching, failed and done.")
+            @ApiDoc("One of cloning, restarting, hooks, retrying, rewinding, resetting, attaching, failed and done.")
             String phase,
 
             String summary,
+
+            @ApiDoc("For a rewind, the server's future source.")
             String donor,
+
             Instant startedAt,
             int attempt,
             @ApiDoc("Null unless the phase is cloning.") Optional<Integer> percent,

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.TransactionHistory;
@@ -157,6 +158,11 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public ServerLifecycle lifecycle() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Rewinding rewinding() {
         throw new UnsupportedOperationException();
     }
 

@@ -17,6 +17,7 @@ import io.quorate.control.act.operations.plan.PasswordStep;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ReturnToSource;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
@@ -508,6 +509,13 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                     ? eraser.runCopyHooks(server.value().get())
                     : server.refusal().map(Refusal::message);
         };
+    }
+
+    @Override
+    public Call rewind(RewindStep step) {
+        return () -> step instanceof RewindStep.RestoreGtids restore
+                ? RewindCalls.restoreGtids(connection.rewinding(), restore.target())
+                : eraser.rewind(this::admitErasure);
     }
 
     /** Call just before a destructive statement. Asks the guard again, because the gate's reading can take seconds. */

@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.Correlate;
 import io.quorate.control.act.operations.plan.PasswordStep;
 import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ReturnToSource;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.BinlogCoordinates;
@@ -287,6 +288,13 @@ final class StepSql implements Step.Visitor<List<String>> {
     @Override
     public List<String> runCopyHooks(CloneStep.RunCopyHooks step) {
         return List.of();
+    }
+
+    @Override
+    public List<String> rewind(RewindStep step) {
+        return step instanceof RewindStep.UndoErrant
+                ? List.of("BINLOG '<the earlier rows>'", sql.resetBinaryLogs() + " TO <the next file number>")
+                : List.of();
     }
 
     @Override

@@ -32,6 +32,7 @@ public sealed interface Step
                 ChannelStep,
                 ClientStep,
                 PasswordStep,
+                RewindStep,
                 SettingStep,
                 CloneStep {
 
@@ -148,6 +149,8 @@ public sealed interface Step
         T cloneInstance(CloneStep.CloneInstance step);
 
         T runCopyHooks(CloneStep.RunCopyHooks step);
+
+        T rewind(RewindStep step);
     }
 
     /** The steps used to move a replica by Pseudo-GTID. */

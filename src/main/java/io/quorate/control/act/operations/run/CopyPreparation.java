@@ -18,6 +18,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.RewindTarget;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -40,7 +42,7 @@ record CopyPreparation(
     }
 
     private InstanceKey donor() {
-        return gate.erasure().donor().orElseThrow();
+        return gate.erasure().donor().orElse(operation.below());
     }
 
     private Topology topology() {
@@ -64,7 +66,7 @@ record CopyPreparation(
     Optional<Refusal> run(UniqueTransactionExport export) {
         String baseline;
         try {
-            baseline = usesHooks() ? transactionsToCopy() : prepareClone();
+            baseline = baseline();
         } catch (ServerException e) {
             return Optional.of(refusal(e));
         }
@@ -75,6 +77,17 @@ record CopyPreparation(
         return (hasOriginalData ? export.run() : Checked.of(""))
                 .check(location -> tracker.begin(record(baseline, location)))
                 .refusal();
+    }
+
+    private Optional<RewindTarget> rewindTarget() {
+        return gate.planned().reversal().map(Reversal::target);
+    }
+
+    private String baseline() throws ServerException {
+        if (rewindTarget().isPresent()) {
+            return rewindTarget().get().gtids().toLine();
+        }
+        return usesHooks() ? transactionsToCopy() : prepareClone();
     }
 
     /** The hooks may find that an earlier attempt has finished the copy, which is then older than the donor's data. */
@@ -126,9 +139,16 @@ record CopyPreparation(
                 earlier.map(copy -> copy.attempt() + 1).orElse(1),
                 baseline,
                 export.isEmpty() ? earlier.map(PendingCopy::export).orElse("") : export,
-                usesHooks() ? Phase.HOOKS : Phase.CLONING,
+                firstPhase(),
                 0,
                 "");
+    }
+
+    private Phase firstPhase() {
+        if (operation.isRewind()) {
+            return Phase.REWINDING;
+        }
+        return usesHooks() ? Phase.HOOKS : Phase.CLONING;
     }
 
     private PendingCopy.Request newRequest() {
@@ -142,7 +162,8 @@ record CopyPreparation(
                 gate.permit(),
                 gate.source(),
                 principal,
-                gate.planned().context().ownChannel().map(ChannelSetup::withoutOmissions));
+                gate.planned().context().ownChannel().map(ChannelSetup::withoutOmissions),
+                rewindTarget());
     }
 
     /** Returns why the server must not be attached. */
@@ -159,7 +180,8 @@ record CopyPreparation(
             return Optional.of("the hooks succeeded, but the server lacks transactions of " + donor()
                     + "; a hook must restore the data and its GTID position");
         }
-        tracker.recordFinishedHooks();
+        // The next leader could not tell a finished copy from a server that someone else has attached.
+        var unused = tracker.recordPhase(Phase.ATTACHING);
         return Optional.empty();
     }
 

@@ -12,6 +12,7 @@ import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
@@ -59,8 +60,8 @@ final class CopyTracker {
 
     private volatile Optional<PendingCopy> current = Optional.empty();
 
-    /** Whether an earlier copy may have deleted the server's data. */
-    private volatile boolean hadRecord;
+    /** Whether an earlier copy may have deleted the server's data, or a rewind may have undone rows. */
+    private volatile boolean mayHaveChangedData;
 
     /** Present once the gate's last check has refused this attempt, which has therefore deleted nothing. */
     private volatile Optional<Refusal> erasureRefusal = Optional.empty();
@@ -132,8 +133,8 @@ final class CopyTracker {
             return Optional.empty();
         }
         Optional<PendingCopy> earlier = PendingCopy.inTags(storedTags());
-        if (earlier.isPresent() || !(operation instanceof Provisioning)) {
-            return earlier.flatMap(copy -> copy.request().ownChannel());
+        if (earlier.isPresent() || !(operation instanceof Provisioning copy && !copy.isRewind())) {
+            return earlier.flatMap(record -> record.request().ownChannel());
         }
         Optional<ReplicationChannel> channel = topology.member(server())
                 .filter(Member::isLastCheckValid)
@@ -149,7 +150,7 @@ final class CopyTracker {
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
     Optional<Refusal> begin(PendingCopy copy) {
-        hadRecord = storedTags().containsKey(PendingCopy.TAG);
+        mayHaveChangedData = storedTags().containsKey(PendingCopy.TAG);
         Optional<String> failure = ownership.rejectionReason().or(() -> await(put(PendingCopy.TAG, copy)));
         if (failure.isPresent()) {
             return Optional.of(Refusal.of(RefusalCode.NOT_LEADER, "the copy cannot be recorded: " + failure.get()));
@@ -164,13 +165,13 @@ final class CopyTracker {
     /** Refuses to resume a copy whose record has changed, or to attach a server whose copy is not complete. Blocks. */
     Optional<Refusal> checkResumption() {
         if (!(operation instanceof ResumedCopy resumed)) {
-            return Optional.empty();
+            return checkNoResetPending();
         }
         PendingCopy copy = resumed.copy();
         if (!PendingCopy.inTags(storedTags()).equals(Optional.of(copy))) {
             return Optional.of(Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "the state of the copy has just changed"));
         }
-        hadRecord = true;
+        mayHaveChangedData = true;
         current = Optional.of(copy);
         Optional<String> objection = operation instanceof RepeatCopy ? objectionToRepeating(copy) : Optional.empty();
         if (objection.isPresent()) {
@@ -187,6 +188,22 @@ final class CopyTracker {
         }
         finish(observed);
         return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, observed.describe(server())));
+    }
+
+    /** Such a server may have no GTIDs for the moment. A rejoin would then apply every transaction a second time. */
+    private Optional<Refusal> checkNoResetPending() {
+        boolean keepsData = operation instanceof Provisioning copy
+                ? copy.isRewind()
+                : operation.rejoiningServer().isPresent();
+        return keepsData
+                        && PendingCopy.inTags(storedTags())
+                                .filter(copy -> copy.phase() == Phase.RESETTING)
+                                .isPresent()
+                ? Optional.of(new Refusal(
+                        RefusalCode.LOCKED,
+                        "the leader is finishing the rewind of " + server(),
+                        "wait, and end the server's downtime or maintenance and enable recoveries if necessary"))
+                : Optional.empty();
     }
 
     private Optional<String> objectionToRepeating(PendingCopy copy) {
@@ -242,7 +259,7 @@ final class CopyTracker {
     private static boolean isAnotherServer(PendingCopy copy, Instance server) {
         return copy.request()
                 .permit()
-                .filter(permit -> server.version().hasClonePlugin()
+                .filter(permit -> server.version().hasClonePlugin() && !copy.isRewind()
                         ? !permit.isFor(server)
                         : permit.serverId() != server.serverId()
                                 || server.gtid()
@@ -257,8 +274,11 @@ final class CopyTracker {
         return copy.withError(Phase.FAILED, "another server now answers at the recipient's address");
     }
 
-    /** No operator is waiting for an automatic rebuild, so it is tried again. */
+    /** No operator is waiting for an automatic rebuild, so it is tried again. So is any rewind, which needs no new copy. */
     private static PendingCopy afterFailedCopy(PendingCopy copy, String reason) {
+        if (copy.isRewind()) {
+            return copy.withError(copy.attempt() < PendingCopy.MAX_ATTEMPTS ? copy.phase() : Phase.FAILED, reason);
+        }
         boolean retries = copy.request().options().isAutomatic() && copy.attempt() < PendingCopy.MAX_ATTEMPTS;
         return copy.withError(retries ? Phase.RETRYING : Phase.FAILED, reason);
     }
@@ -285,18 +305,23 @@ final class CopyTracker {
         erasureRefusal = Optional.of(refusal);
     }
 
-    /** Blocks until the commit. The next leader could not tell a finished copy from a server that someone else has attached. */
-    void recordFinishedHooks() {
-        PendingCopy copy = current.orElseThrow().with(Phase.ATTACHING, 100);
+    void onDataMayHaveChanged() {
+        mayHaveChangedData = true;
+    }
+
+    /** Blocks until the commit, and returns the reason for a failure. */
+    Optional<String> recordPhase(Phase phase) {
+        PendingCopy copy = current.orElseThrow().with(phase, 100);
         current = Optional.of(copy);
-        if (mayWrite(copy)) {
-            await(put(PendingCopy.TAG, copy));
-        }
+        return mayWrite(copy)
+                ? await(put(PendingCopy.TAG, copy))
+                : Optional.of("its tag " + PendingCopy.TAG + " can no longer be written");
     }
 
     /** Does not block. */
     void onStep(StepReport step) {
-        if (step.step() instanceof CloneStep.ReplaceData && step.outcome().isSuccessful()) {
+        if ((step.step() instanceof CloneStep.ReplaceData || step.step() instanceof RewindStep)
+                && step.outcome().isSuccessful()) {
             current.ifPresent(copy -> update(copy.with(Phase.ATTACHING, 100)));
         }
     }
@@ -349,13 +374,18 @@ final class CopyTracker {
         String reason = failure.map(StepReport::describe).orElse("");
         if (run.isDone()) {
             if (mayWrite(copy)
-                    && inheritDoubt(copy)
+                    && (copy.isRewind() || inheritDoubt(copy))
                     && await(put(PendingCopy.FINISHED_TAG, copy.with(Phase.DONE, 100)))
                             .isEmpty()) {
                 removeRecord();
             }
         } else if (run.report().guardRejection().isPresent()) {
             finish(copy);
+        } else if (copy.isRewind() && copy.phase() != Phase.ATTACHING) {
+            // Only the preparation of a destructive step has counted the attempt.
+            boolean isCounted = !(operation instanceof ResumedCopy resumed)
+                    || copy.attempt() > resumed.copy().attempt();
+            recordFailure(isCounted ? copy : copy.nextAttempt(), reason);
         } else if (erasureRefusal.isPresent()) {
             recordRefusedErasure(copy, erasureRefusal.get());
         } else if (copy.phase() == Phase.ATTACHING) {
@@ -367,7 +397,7 @@ final class CopyTracker {
                 .isPresent()) {
             finish(afterFailedCopy(copy, reason));
         } else {
-            recordFailureBeforeDeletion(copy, reason);
+            recordFailure(copy, reason);
         }
     }
 
@@ -382,10 +412,10 @@ final class CopyTracker {
 
     /** A permit that has lapsed is never used again. */
     private void recordRefusedErasure(PendingCopy copy, Refusal refusal) {
-        if (hadRecord && !TEMPORARY_REFUSALS.contains(refusal.code())) {
+        if (mayHaveChangedData && !TEMPORARY_REFUSALS.contains(refusal.code())) {
             finish(copy.withError(Phase.FAILED, refusal.message()));
         } else {
-            recordFailureBeforeDeletion(copy, refusal.message());
+            recordFailure(copy, refusal.message());
         }
     }
 
@@ -399,14 +429,15 @@ final class CopyTracker {
     private void recordFailedClone(PendingCopy copy, String reason) {
         PendingCopy observed = observeClone(copy);
         if (observed.phase() == Phase.RETRYING && observed.error().isEmpty()) {
-            recordFailureBeforeDeletion(copy, reason);
+            recordFailure(copy, reason);
         } else {
             finish(observed.withError(observed.phase(), reason));
         }
     }
 
-    private void recordFailureBeforeDeletion(PendingCopy copy, String reason) {
-        if (hadRecord) {
+    /** Removes the record if the server still has all its data. */
+    private void recordFailure(PendingCopy copy, String reason) {
+        if (mayHaveChangedData) {
             finish(afterFailedCopy(copy, reason));
         } else if (mayWrite(copy)) {
             removeRecord();

@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -45,6 +46,9 @@ final class DataChecks {
             if (step instanceof CloneStep.ReplaceData copy) {
                 donors.put(step.key(), copy.donor());
                 refusal = step instanceof CloneStep.CloneInstance ? checkEngines(copy.donor()) : Optional.empty();
+            } else if (step instanceof RewindStep.RestoreGtids) {
+                // The server has no GTIDs to compare. It passed these checks before the rewind began.
+                return Optional.empty();
             } else if (step instanceof Step.ChangeSource change
                     && change.position().isEmpty()) {
                 refusal = checkSameServerId(

@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts.Failure;
+import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
@@ -76,7 +77,7 @@ record ErasureReader(
         try {
             Optional<Failure> failure =
                     erasure.needsProofOfFailure() ? failure(server, source.orElseThrow(), earlier) : Optional.empty();
-            return Checked.of(new ErasureFacts(
+            ErasureFacts facts = new ErasureFacts(
                     context,
                     server,
                     source,
@@ -85,13 +86,29 @@ record ErasureReader(
                     recipients(),
                     failure,
                     source.isPresent() && new LostBinlogTail(connections).isHeldBy(server, source.get()),
-                    !services.exportDirectory().get().isEmpty()));
+                    !services.exportDirectory().get().isEmpty(),
+                    Optional.empty());
+            return Checked.of(erasure.isRewind() && earlier.isEmpty() ? withReversibility(facts, gateway) : facts);
         } catch (ServerException e) {
             return Checked.refused(new Refusal(
                     e.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,
                     "what " + erasure.server() + " holds cannot be read: " + e.getMessage(),
                     "check that server and the privileges of the topology account, then retry"));
         }
+    }
+
+    private static ErasureFacts withReversibility(ErasureFacts facts, ServerGateway gateway) throws ServerException {
+        if (UniqueTransactions.of(facts)
+                .filter(unique -> !unique.isEmpty() && !unique.hasDiverged())
+                .isEmpty()) {
+            return facts;
+        }
+        return facts.with(gateway.rewinding()
+                .assess(
+                        facts.server().gtid().executed().orElseThrow(),
+                        facts.source()
+                                .flatMap(source -> source.gtid().executed())
+                                .orElseThrow()));
     }
 
     private List<InstanceKey> recipients() {

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.ServerWriters;
@@ -8,8 +9,11 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.ErasureGate;
 import io.quorate.control.act.operations.plan.erase.ErasurePreview;
+import io.quorate.control.act.operations.plan.erase.RewindRules;
 import io.quorate.model.Instance;
+import io.quorate.model.rewind.Reversal;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Takes the destructive step of one operation through the {@link ErasureGate}: the first check, the export, the record of
@@ -18,6 +22,7 @@ import java.util.Optional;
 final class ErasureRun implements Eraser {
 
     private final ErasureReader reader;
+    private final ServerWriters writers;
     private final ErasureGate gate;
     private final CopyTracker tracker;
     private final Optional<CopyPreparation> copy;
@@ -25,6 +30,7 @@ final class ErasureRun implements Eraser {
     private ErasureRun(
             ErasureReader reader, ServerWriters writers, ErasureGate gate, CopyTracker tracker, String principal) {
         this.reader = reader;
+        this.writers = writers;
         this.gate = gate;
         this.tracker = tracker;
         this.copy = gate.erasure()
@@ -67,5 +73,18 @@ final class ErasureRun implements Eraser {
     @Override
     public Optional<String> runCopyHooks(Instance server) throws ServerException {
         return copy.orElseThrow().runHooks(server);
+    }
+
+    @Override
+    public Optional<String> rewind(Supplier<Checked<Instance>> admission) throws ServerException {
+        Rewinding.Writer server = writers.to(gate.erasure().server()).rewinding();
+        // A further attempt keeps the recorded number of the first binary log file.
+        Reversal reversal = gate.planned()
+                .reversal()
+                .orElseThrow()
+                .withTarget(tracker.current()
+                        .flatMap(record -> record.request().rewind())
+                        .orElseThrow());
+        return new RewindRun(server, reversal, new RewindRules(gate.erasure(), gate.planned()), tracker).run(admission);
     }
 }

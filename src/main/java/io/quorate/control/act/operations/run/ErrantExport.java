@@ -30,8 +30,14 @@ import java.util.function.Predicate;
 /**
  * Saves transactions from a server's binary logs, byte for byte, to a file that {@code mysqlbinlog} or
  * {@code mariadb-binlog} can replay. A call that throws leaves no file. Blocks.
+ *
+ * @param start present if the earlier events of that file are known to be of no use
  */
-public record ErrantExport(InstanceKey server, BinaryLogs logs) {
+public record ErrantExport(InstanceKey server, BinaryLogs logs, Optional<BinlogCoordinates> start) {
+
+    public ErrantExport(InstanceKey server, BinaryLogs logs) {
+        this(server, logs, Optional.empty());
+    }
 
     /**
      * @param file a new file that only this node's user can read, synced to disk
@@ -65,12 +71,12 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
             BinlogCopy copy = copy(file, first, selection, Map.of());
             Set<GtidSet> parts = copy.unpairedXaParts();
             // The other parts are usually close by, so all files are read only if that is necessary.
-            for (String start : new LinkedHashSet<>(List.of(first, files.get(0).name()))) {
+            for (String from : new LinkedHashSet<>(List.of(first, files.get(0).name()))) {
                 Map<GtidSet, String> otherParts =
-                        copy.unpairedXaParts().isEmpty() ? Map.of() : findOtherXaParts(start, parts);
+                        copy.unpairedXaParts().isEmpty() ? Map.of() : findOtherXaParts(from, parts);
                 if (!otherParts.isEmpty()) {
                     selection = ExportSelection.of(wanted, elsewhere);
-                    copy = copy(file, start, selection, otherParts);
+                    copy = copy(file, from, selection, otherParts);
                 }
             }
             if (loggingServerId.isPresent()
@@ -164,8 +170,8 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
             read(first, pairs::accept);
         }
         // The server lists the GTID event, the compressed event, and then the events within it.
-        return pairs.otherParts(
-                start -> logs.events(start, "", 3).stream().skip(2).findFirst().map(BinlogEvent::text));
+        return pairs.otherParts(gtidEvent ->
+                logs.events(gtidEvent, "", 3).stream().skip(2).findFirst().map(BinlogEvent::text));
     }
 
     private void fill(BinlogCopy copy, String first, BooleanSupplier isDone) throws IOException, ServerException {
@@ -183,7 +189,9 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs) {
     /** Stops the stream before it reports the reader's failure, so that no events are left on the connection. */
     private void read(String first, Predicate<RawEvent> reader) throws IOException, ServerException {
         List<IOException> failures = new ArrayList<>();
-        logs.replay(BinlogCoordinates.binary(first, BinlogCopy.FIRST_EVENT_POSITION), event -> {
+        BinlogCoordinates from = start.filter(known -> known.file().equals(first))
+                .orElse(BinlogCoordinates.binary(first, BinlogCopy.FIRST_EVENT_POSITION));
+        logs.replay(from, event -> {
             try {
                 return reader.test(event);
             } catch (UncheckedIOException e) {

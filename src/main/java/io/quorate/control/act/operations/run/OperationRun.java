@@ -290,6 +290,7 @@ final class OperationRun {
     /** Makes the checks that need more than probes, and then runs or previews the plan. */
     private OperationReport checkAndRun(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
         Optional<Checked<ErasureRun>> checked = Erasure.in(operation, ready.plan())
+                .map(erasure -> request.isDryRun() || request.planId().isPresent() ? erasure.reviewed() : erasure)
                 .map(erasure -> new ErasureReader(erasure, services, connections, this::contextOf))
                 .map(reader -> ErasureRun.plan(reader, writers, copyTracker, request.principal()));
         Optional<Refusal> refusal = checked.flatMap(Checked::refusal)

@@ -11,7 +11,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,16 +37,14 @@ record SharedHistory(ServerConnections connections) {
     boolean existsBetween(Instance first, Instance second) throws ServerException {
         GtidSet firstGtids = first.gtid().executed().orElse(null);
         GtidSet secondGtids = second.gtid().executed().orElse(null);
-        if (firstGtids instanceof OracleGtidSet one && secondGtids instanceof OracleGtidSet other) {
-            return !one.intersect(other).isEmpty();
-        }
-        if (!(firstGtids instanceof MariaDbGtidSet one) || !(secondGtids instanceof MariaDbGtidSet other)) {
+        if (firstGtids == null || secondGtids == null) {
             return false;
         }
-        Optional<MariaDbGtid> common = one.lastGtids().stream()
-                .flatMap(gtid -> other.lastOf(gtid.domain(), gtid.server()).stream()
-                        .map(last -> last.sequence() < gtid.sequence() ? last : gtid))
-                .max(Comparator.comparingLong(MariaDbGtid::sequence));
+        GtidSet commonPart = UnreplicatedTransactions.commonPart(firstGtids, secondGtids);
+        if (!(commonPart instanceof MariaDbGtidSet state)) {
+            return !commonPart.isEmpty();
+        }
+        Optional<MariaDbGtid> common = state.lastGtids().stream().max(Comparator.comparingLong(MariaDbGtid::sequence));
         if (common.isEmpty()) {
             return false;
         }

@@ -17,6 +17,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.rewind.Reversal;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ record UniqueTransactionExport(
         InstanceKey server = erasure.server();
         GtidSet elsewhere =
                 facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
-        ErrantExport export = new ErrantExport(server, connections.to(server).binaryLogs());
+        ErrantExport export = new ErrantExport(
+                server, connections.to(server).binaryLogs(), facts.reversal().map(Reversal::start));
         ErrantExport.Result result = unique.hasDiverged()
                 ? export.saveAll(directory)
                 : export.save(directory, unique.gtids(), elsewhere, loggingServerId());

@@ -14,7 +14,7 @@ import io.quorate.model.Topology;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Finishes an {@code add-replica} or {@code rebuild} that a change of leader or a recovery has interrupted. */
+/** Finishes an {@code add-replica}, a {@code rebuild} or a rewind that a change of leader or a recovery has interrupted. */
 final class FinishCopy {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -28,23 +28,24 @@ final class FinishCopy {
         }
         InstanceKey key = facts.key();
         return PendingCopy.parse(tag)
-                .flatMap(copy -> source(facts, copy.request()).flatMap(source -> nextOperation(facts, copy, source)))
-                .map(operation -> new ServerRepair.RunOperation(
-                        operation,
-                        "interrupted copy",
-                        RETRY_DELAY,
-                        new ServerRepair.LogMessages(
-                                key + " has its copy and replicates",
-                                /* logsSuccessAsWarning= */ false,
-                                "The copy to " + key + " is not finished",
-                                "The copy to " + key + " could not be finished"),
-                        Optional.empty()));
+                .flatMap(copy -> source(facts, copy.request())
+                        .flatMap(source -> nextOperation(facts, copy, source))
+                        .map(operation -> new ServerRepair.RunOperation(
+                                operation,
+                                "interrupted copy",
+                                RETRY_DELAY,
+                                new ServerRepair.LogMessages(
+                                        copy.subject(key) + " is finished, and the server replicates",
+                                        /* logsSuccessAsWarning= */ false,
+                                        copy.subject(key) + " is not finished",
+                                        copy.subject(key) + " could not be finished"),
+                                Optional.empty())));
     }
 
     private static Optional<Operation> nextOperation(ServerFacts facts, PendingCopy copy, InstanceKey source) {
         return switch (copy.phase()) {
             case CLONING, RESTARTING, ATTACHING -> Optional.of(new AttachAfterCopy(facts.key(), source, copy));
-            case HOOKS, RETRYING ->
+            case HOOKS, RETRYING, REWINDING, RESETTING ->
                 mayEraseAgain(facts, copy, source)
                         ? Optional.of(new RepeatCopy(facts.key(), source, copy))
                         : Optional.empty();
@@ -60,8 +61,10 @@ final class FinishCopy {
                                 .topologyOf(source)
                                 .map(cluster ->
                                         facts.policy(cluster).lostServers().rejoinMode())
-                                .filter(mode -> mode == RejoinMode.CLONE
-                                        || (mode == RejoinMode.REBUILD && !options.isExportOptional()))
+                                .filter(mode -> copy.isRewind()
+                                        ? mode == RejoinMode.REWIND
+                                        : mode == RejoinMode.CLONE
+                                                || (mode == RejoinMode.REBUILD && !options.isExportOptional()))
                                 .isPresent());
     }
 

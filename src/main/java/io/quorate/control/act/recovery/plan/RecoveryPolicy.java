@@ -425,7 +425,9 @@ public record RecoveryPolicy(
         /** As {@link #ATTACH}, but a server that cannot be attached is first overwritten with a clone. */
         CLONE,
         /** As {@link #CLONE}, but the server is overwritten only after its errant transactions have been exported. */
-        REBUILD;
+        REBUILD,
+        /** As {@link #ATTACH}, but errant transactions that no client saw succeed are first exported and undone. */
+        REWIND;
 
         /**
          * Parses a configuration value, ignoring case.

@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerLifecycle;
@@ -344,6 +345,11 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public ServerLifecycle.Writer lifecycle() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Rewinding.Writer rewinding() {
             throw new UnsupportedOperationException();
         }
 

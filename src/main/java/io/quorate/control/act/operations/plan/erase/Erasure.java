@@ -5,6 +5,7 @@ import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.DestructiveStep;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
@@ -12,8 +13,16 @@ import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.InstanceKey;
 import java.util.Optional;
 
-/** The destructive step of a plan, and the request that it belongs to. */
-public record Erasure(Operation operation, DestructiveStep step) {
+/**
+ * The destructive step of a plan, and the request that it belongs to.
+ *
+ * @param isReviewed whether the request is a dry run, or names the plan of one
+ */
+public record Erasure(Operation operation, DestructiveStep step, boolean isReviewed) {
+
+    public Erasure(Operation operation, DestructiveStep step) {
+        this(operation, step, /* isReviewed= */ false);
+    }
 
     /** Empty if the plan deletes nothing. */
     public static Optional<Erasure> in(Operation operation, Plan plan) {
@@ -25,17 +34,27 @@ public record Erasure(Operation operation, DestructiveStep step) {
                 });
     }
 
+    public Erasure reviewed() {
+        return new Erasure(operation, step, /* isReviewed= */ true);
+    }
+
     public InstanceKey server() {
         return step.key();
     }
 
-    /** Present if all data is replaced. Otherwise only binary logs are deleted. */
+    /** Present if data is replaced or rewound. Otherwise only binary logs are deleted. */
     public Optional<Provisioning> copy() {
-        return step instanceof CloneStep.ReplaceData ? Optional.of((Provisioning) operation) : Optional.empty();
+        return step instanceof CloneStep.ReplaceData || isRewind()
+                ? Optional.of((Provisioning) operation)
+                : Optional.empty();
     }
 
     public Optional<InstanceKey> donor() {
         return step instanceof CloneStep.ReplaceData replace ? Optional.of(replace.donor()) : Optional.empty();
+    }
+
+    public boolean isRewind() {
+        return step instanceof RewindStep;
     }
 
     public boolean usesHooks() {

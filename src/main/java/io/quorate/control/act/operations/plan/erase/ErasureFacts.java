@@ -6,6 +6,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.Reversibility;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,7 @@ import java.util.Optional;
  * @param failure present if an automatic copy is about to start and a recovery has left the server behind
  * @param holdsLostBinlogTail whether the server has received transactions that the source has lost in a restart
  * @param canExport whether {@code ErrantTransactionsDirectory} is set
+ * @param reversibility present in the first reading for a rewind, if the errant transactions are known by GTID
  */
 public record ErasureFacts(
         PlanContext context,
@@ -30,13 +33,32 @@ public record ErasureFacts(
         List<InstanceKey> recipients,
         Optional<Failure> failure,
         boolean holdsLostBinlogTail,
-        boolean canExport) {
+        boolean canExport,
+        Optional<Reversibility> reversibility) {
 
     /**
      * @param failedServer the server that had this address when the recovery began; empty if that is not recorded
      * @param sharesHistory whether the server and the source provably have a transaction in common
      */
     public record Failure(RecoveryRecord recovery, Optional<LastKnownServer> failedServer, boolean sharesHistory) {}
+
+    public Optional<Reversal> reversal() {
+        return reversibility.filter(Reversal.class::isInstance).map(Reversal.class::cast);
+    }
+
+    public ErasureFacts with(Reversibility assessment) {
+        return new ErasureFacts(
+                context,
+                server,
+                source,
+                databases,
+                binlogReaders,
+                recipients,
+                failure,
+                holdsLostBinlogTail,
+                canExport,
+                Optional.of(assessment));
+    }
 
     Member member() {
         return context.member(server.key()).orElseThrow();

@@ -46,6 +46,7 @@ public record ErasureGate(Erasure erasure, ErasureFacts planned) {
         UsageRules usage = new UsageRules(erasure, facts, isLastCheck);
         AutomaticErasureRules automatic = new AutomaticErasureRules(erasure, facts);
         DataLossRules loss = new DataLossRules(erasure, planned, facts);
+        RewindRules rewind = new RewindRules(erasure, planned);
         return Optional.<Refusal>empty()
                 .or(permit::checkSameServer)
                 .or(permit::checkSameGtids)
@@ -58,6 +59,8 @@ public record ErasureGate(Erasure erasure, ErasureFacts planned) {
                 .or(permit::checkEmptyUnlessConfirmed)
                 .or(loss::checkRelayLogs)
                 .or(loss::checkExported)
+                .or(rewind::checkReversible)
+                .or(rewind::checkProvedOrConfirmed)
                 .or(loss::checkDonor);
     }
 }

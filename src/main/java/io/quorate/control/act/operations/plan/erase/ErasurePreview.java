@@ -1,7 +1,10 @@
 package io.quorate.control.act.operations.plan.erase;
 
+import io.quorate.base.text.Plurals;
 import io.quorate.control.act.operations.plan.provision.ErasePermit;
 import io.quorate.model.Instance;
+import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.Reversal.TableEffect;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +43,11 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
             risks.add("it has no databases; its accounts are replaced by the donor's");
             return risks;
         }
+        if (erasure.isRewind()) {
+            UniqueTransactions.of(facts).map(this::describeExport).ifPresent(risks::add);
+            risks.addAll(describeRewind());
+            return risks;
+        }
         if (erasure.copy().isPresent()) {
             risks.add(facts.databases().map(ErasurePreview::describe).orElse("its databases cannot be listed"));
         }
@@ -48,6 +56,26 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
             risks.add("rows that were written without the binary log, or that "
                     + erasure.donor().orElseThrow() + " has since changed or deleted, are not saved");
         }
+        return risks;
+    }
+
+    private List<String> describeRewind() {
+        List<String> risks = new ArrayList<>();
+        risks.add(
+                new RewindRules(erasure, facts).wereNeverAcknowledged()
+                        ? "no client has seen these transactions succeed"
+                        : "CLIENTS MAY HAVE SEEN these transactions succeed");
+        for (TableEffect table : facts.reversal().map(Reversal::tables).orElse(List.of())) {
+            risks.add("in " + table.name() + ", the rewind deletes " + Plurals.of(table.deleted(), "row")
+                    + ", restores " + table.restored() + " and changes back " + table.changedBack());
+            table.samples().forEach(row -> risks.add("  " + row));
+            int omitted = table.rowCount() - table.samples().size();
+            if (omitted > 0) {
+                risks.add("  and " + omitted + " more, which the export has");
+            }
+        }
+        risks.add(
+                "all its binary logs are deleted; afterwards it cannot send older transactions to a replica or a backup");
         return risks;
     }
 

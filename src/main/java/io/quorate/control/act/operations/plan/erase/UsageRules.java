@@ -61,11 +61,12 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
                 refuse("replication has been started on " + server, "find out why, then repeat the command");
             case WRITABLE ->
                 refuse(
-                        server + " is writable, and all its data would be deleted",
+                        server + " is writable, and "
+                                + (erasure.isRewind() ? "its rows would be changed" : "all its data would be deleted"),
                         "check that it is the right server, then run set-read-only " + ShellWord.of(server));
             case MULTI_SOURCE ->
                 refuse(
-                        server + " replicates from several sources, and a copy would erase the other sources' data",
+                        server + " replicates from several sources, and the other sources' data would be erased",
                         "remove its other channels first, or restore it from a backup");
             default -> refuse(reason.about(server), reason.condition().remedy());
         };

@@ -86,8 +86,10 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        Checked<RejoinServers> pair = checkServers(planContext, "use relocate to move a running replica");
-        return planWithoutClone(pair, planContext);
+        return planKeepingData(
+                checkServers(planContext, "use relocate to move a running replica")
+                        .check(servers -> RejoinChecks.checkNoReusedGtids(servers, planContext)),
+                planContext);
     }
 
     /** The checks that apply with and without a clone. */
@@ -113,9 +115,9 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                         MoveChecks.checkUniqueIdentity(planContext, servers.rejoiningServer(), servers.successor()));
     }
 
-    private PlanningResult planWithoutClone(Checked<RejoinServers> pair, PlanContext planContext) {
-        return pair.check(servers -> ReusedGtidCheck.check(servers.rejoiningServer(), servers.successor(), planContext))
-                .check(RejoinChecks::checkNotAhead)
+    /** Compares the two servers' transactions, and plans the rejoin. */
+    public PlanningResult planKeepingData(Checked<RejoinServers> pair, PlanContext planContext) {
+        return pair.check(RejoinChecks::checkNotAhead)
                 .check(RejoinChecks::checkNoRelayLogLoss)
                 .check(RejoinChecks::checkNoGap)
                 .check(RejoinChecks::checkNotPurged)
@@ -167,7 +169,8 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                         "set ReplicationUser and ReplicationPassword, or ReplicationCredentialsQuery"));
     }
 
-    private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
+    /** Plans the rejoin of a server that has passed all checks. */
+    public PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
         Optional<Replica> replicaWithAccount = replicaWithAccount(planContext);
         RejoinChannel channel = RejoinChannel.of(pair, replicaWithAccount, planContext);
         return new PlanningResult.Ready(
@@ -196,20 +199,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             boolean awaitsSource,
             PlanContext planContext) {
         String channel = rejoinChannel.name();
-        List<Step> steps = new ArrayList<>();
-        steps.add(new Step.SetReadOnly(
-                server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
-        if (isCloned) {
-            // The restart may have enabled semi-sync and started the applier, which could then not be stopped.
-            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
-        }
-        rejoinChannel
-                .namesToStop()
-                .forEach(name -> steps.add(new Step.StopReplication(server, name, Step.Threads.BOTH)));
-        List<ScheduledEvents.Name> events = eventsToDisable(pair, replicaWithAccount, planContext);
-        if (!events.isEmpty()) {
-            steps.add(new SettingStep.SetEventsEnabled(server, events, false));
-        }
+        List<Step> steps = stepsToStopWrites(pair, rejoinChannel.namesToStop(), isCloned, planContext);
         steps.add(new Step.ReadPositions(server));
         if (awaitsSource) {
             steps.add(new Step.AwaitSourceCatchUp(
@@ -269,6 +259,24 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
                     ServerSteps.of(server, FailurePolicy.REPORT_ONLY, new SettingStep.SetOfflineMode(server, false))));
         }
         return stages;
+    }
+
+    /** Keeps applications, the channels and the primary's scheduled events from writing to the server. The list is mutable. */
+    public List<Step> stepsToStopWrites(
+            RejoinServers pair, List<String> channels, boolean isCloned, PlanContext planContext) {
+        List<Step> steps = new ArrayList<>();
+        steps.add(new Step.SetReadOnly(
+                server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, /* isForced= */ true));
+        if (isCloned) {
+            // The restart may have enabled semi-sync and started the applier, which could then not be stopped.
+            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
+        }
+        channels.forEach(name -> steps.add(new Step.StopReplication(server, name, Step.Threads.BOTH)));
+        List<ScheduledEvents.Name> events = eventsToDisable(pair, replicaWithAccount(planContext), planContext);
+        if (!events.isEmpty()) {
+            steps.add(new SettingStep.SetEventsEnabled(server, events, false));
+        }
+        return steps;
     }
 
     private Optional<GtidSet> ownTransactionsToFetch(RejoinServers pair, PlanContext planContext) {

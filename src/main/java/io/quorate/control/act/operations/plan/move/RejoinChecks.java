@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.plan.move;
 
 import io.quorate.base.text.ShellWord;
 import io.quorate.control.act.operations.plan.MissingTransactions;
+import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.PurgedGtidCheck;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -18,6 +19,10 @@ import java.util.Optional;
 public final class RejoinChecks {
 
     private RejoinChecks() {}
+
+    public static Optional<Refusal> checkNoReusedGtids(RejoinServers pair, PlanContext planContext) {
+        return ReusedGtidCheck.check(pair.rejoiningServer(), pair.successor(), planContext);
+    }
 
     public static Optional<Refusal> checkNotAhead(RejoinServers pair) {
         return isStoppedWithWaitingCommits(pair) ? Optional.empty() : checkNoErrantTransactions(pair);
@@ -139,7 +144,7 @@ public final class RejoinChecks {
     }
 
     /** Names {@code rebuild}, because {@code rejoin --clone} goes on even if it cannot save the errant transactions. */
-    static String rebuildAdvice(Instance server, Instance successor) {
+    public static String rebuildAdvice(Instance server, Instance successor) {
         return "replace all its data"
                 + (server.version().hasClonePlugin() ? ": " : " from a recent backup, or with a CopyProcesses hook: ")
                 + "quorate-client rebuild " + ShellWord.of(server.key()) + " " + ShellWord.of(successor.key())

@@ -93,22 +93,26 @@ record CloneRejoin(Rejoin rejoin) {
     /**
      * Plans the steps that follow a finished copy. The server may already replicate, through the donor's channel. A
      * server that has been put to another use since the copy is refused.
+     *
+     * @param isRewound whether the server has kept its channel and its settings
      */
-    PlanningResult planAttachOnly(PlanContext planContext) {
+    PlanningResult planAttachOnly(boolean isRewound, PlanContext planContext) {
         return rejoin.checkPair(planContext.requireReachable(rejoin.server()), planContext)
                 .check(servers -> checkNoReplicas(planContext))
                 .check(this::checkSuccessorUpToDate)
                 // A running replica can be ahead of its source's probe. The plan compares the two once it has stopped.
                 .check(servers ->
                         isReceivingFromSuccessor(servers) ? Optional.empty() : RejoinChecks.checkNotAhead(servers))
-                .check(servers -> checkReplicationAccountKnown(servers, planContext))
-                .plan(servers -> new PlanningResult.Ready(
-                        new Plan(attachStages(
-                                servers,
-                                servers.rejoiningServer(),
-                                !RejoinChecks.isStoppedWithWaitingCommits(servers),
-                                planContext)),
-                        Prediction.of(rejoin.server(), rejoin.below())));
+                .check(servers -> isRewound ? Optional.empty() : checkReplicationAccountKnown(servers, planContext))
+                .plan(servers -> isRewound
+                        ? rejoin.buildPlan(servers, planContext)
+                        : new PlanningResult.Ready(
+                                new Plan(attachStages(
+                                        servers,
+                                        servers.rejoiningServer(),
+                                        !RejoinChecks.isStoppedWithWaitingCommits(servers),
+                                        planContext)),
+                                Prediction.of(rejoin.server(), rejoin.below())));
     }
 
     private static Optional<Refusal> checkCloneSupported(RejoinServers pair) {

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.model.rewind.RewindTarget;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,9 +23,11 @@ import java.util.stream.Collectors;
  * and the next leader can finish the work.
  *
  * @param request the part that no attempt changes
+ * @param donor for a rewind, the server's future source
  * @param attempt counts the runs of the copy or of the steps after it, from 1
  * @param baseline tells a finished copy from the server's earlier state. For a clone, this is the start time of the
- *     server's previous clone, or empty. For hooks, it is the donor's GTID set before the first attempt.
+ *     server's previous clone, or empty. For hooks, it is the donor's GTID set before the first attempt. For a
+ *     rewind, it is the GTID set that stays.
  * @param export the node and file that hold the server's errant transactions; empty if there were none
  * @param percent the share of a clone that has arrived; 0 for hooks, which report no progress
  * @param error why the last attempt failed; empty if it did not
@@ -57,6 +60,7 @@ public record PendingCopy(
      * @param source empty if {@code permit} is
      * @param principal whose rights a further attempt needs; empty if Quorate itself asked for the copy
      * @param ownChannel the server's channel before the copy; empty if it had none
+     * @param rewind empty for a copy
      */
     public record Request(
             String id,
@@ -67,9 +71,10 @@ public record PendingCopy(
             Optional<ErasePermit> permit,
             Optional<CopySource> source,
             String principal,
-            Optional<ChannelSetup> ownChannel) {
+            Optional<ChannelSetup> ownChannel,
+            Optional<RewindTarget> rewind) {
 
-        /** For a server that had no channel. */
+        /** For a copy to a server that had no channel. */
         public Request(
                 String id,
                 Instant startedAt,
@@ -79,7 +84,17 @@ public record PendingCopy(
                 Optional<ErasePermit> permit,
                 Optional<CopySource> source,
                 String principal) {
-            this(id, startedAt, below, followsPrimary, options, permit, source, principal, Optional.empty());
+            this(
+                    id,
+                    startedAt,
+                    below,
+                    followsPrimary,
+                    options,
+                    permit,
+                    source,
+                    principal,
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 
@@ -91,6 +106,10 @@ public record PendingCopy(
         RESTARTING,
         /** Only the hooks can tell whether the copy is complete. */
         HOOKS,
+        /** A rewind has undone either all rows or none. */
+        REWINDING,
+        /** A rewind has undone all rows. The binary logs may have been reset, and the GTID set may be empty. */
+        RESETTING,
         /** The copy must be made again. */
         RETRYING,
         /** The copy is complete, and the server does not replicate from its source yet. */
@@ -120,12 +139,16 @@ public record PendingCopy(
         return new PendingCopy(request, donor, attempt + 1, baseline, export, phase, percent, error);
     }
 
+    public boolean isRewind() {
+        return request.rewind().isPresent();
+    }
+
     /** Whether the donor may still be sending its data. */
     public boolean isTransferring() {
         return phase == Phase.CLONING || phase == Phase.HOOKS;
     }
 
-    /** For a copy by hooks: whether this GTID set includes what the donor had before the first attempt. */
+    /** For a copy by hooks, or a rewind: whether this GTID set includes the baseline. */
     public boolean hasDonorsTransactions(GtidSet executed) {
         return OracleGtidSet.tryParse(baseline)
                 .<GtidSet>map(set -> set)
@@ -137,16 +160,23 @@ public record PendingCopy(
     /** What is happening to the server. Leaves out the error, which can quote a hook's output. */
     public String describe(InstanceKey server) {
         String copy = "copy of " + donor;
+        String result = isRewind() ? " has been rewound" : " has its " + copy;
         return switch (phase) {
             case CLONING -> server + " is receiving a " + copy + ": " + percent + "% done";
             case RESTARTING ->
                 server + " does not answer. It restarts after the clone; start it if mysqld has no supervisor process";
             case HOOKS -> server + " is receiving a " + copy + " from the CopyProcesses hooks";
             case RETRYING -> "The copy to " + server + " did not finish, and will start again";
-            case ATTACHING -> server + " has its " + copy + ", and is being attached to its source";
-            case FAILED -> "The copy to " + server + " failed, and its data may be incomplete";
-            case DONE -> server + " has a " + copy + ", and was attached to its source";
+            case REWINDING, RESETTING -> "The errant transactions of " + server + " are being undone";
+            case ATTACHING -> server + result + ", and is being attached to its source";
+            case FAILED -> subject(server) + " failed, and its data may be incomplete";
+            case DONE -> server + result + ", and was attached to its source";
         };
+    }
+
+    /** Names this copy or rewind at the start of a sentence. */
+    public String subject(InstanceKey server) {
+        return (isRewind() ? "The rewind of " : "The copy to ") + server;
     }
 
     /** The value of the tag. It is stored, so fields may be added but not changed. */
@@ -180,6 +210,7 @@ public record PendingCopy(
             fields.put("sourceStarted", source.startedAt());
         });
         fields.put("principal", request.principal());
+        request.rewind().ifPresent(target -> fields.put("resetFile", target.resetFileNumber()));
         request.ownChannel().ifPresent(channel -> {
             fields.put("hadChannel", true);
             fields.put("channel", channel.name());
@@ -246,7 +277,10 @@ public record PendingCopy(
                                         withPrefix(fields, OPTION_PREFIX),
                                         withPrefix(fields, FILTER_PREFIX),
                                         List.of()))
-                                .filter(channel -> Boolean.parseBoolean(fields.get("hadChannel")))),
+                                .filter(channel -> Boolean.parseBoolean(fields.get("hadChannel"))),
+                        Optional.ofNullable(fields.get("resetFile"))
+                                .map(number -> new RewindTarget(
+                                        GtidSet.parse(fields.getOrDefault("baseline", "")), Long.parseLong(number)))),
                 donor,
                 Integer.parseInt(fields.getOrDefault("attempt", "")),
                 fields.getOrDefault("baseline", ""),

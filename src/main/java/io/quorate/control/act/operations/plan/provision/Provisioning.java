@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Fills a server with a copy of a donor and makes it a replica. The planner decides how; the erasure gate decides whether
- * the server's data may be deleted.
+ * Gives a server the cluster's data, by a copy of a donor or by a rewind, and makes it a replica. The planner decides how; the
+ * erasure gate decides whether the server's data may be deleted.
  */
 public sealed interface Provisioning extends Operation
-        permits AddReplica, Rebuild, RejoinByClone, ResumedCopy.RepeatCopy {
+        permits AddReplica, Rebuild, RejoinByClone, Rewind, ResumedCopy.RepeatCopy {
 
     InstanceKey server();
 
@@ -23,6 +23,11 @@ public sealed interface Provisioning extends Operation
     InstanceKey below();
 
     CopyOptions options();
+
+    /** Whether the server keeps its data, except for its errant transactions. */
+    default boolean isRewind() {
+        return false;
+    }
 
     @Override
     default List<InstanceKey> namedServers() {
@@ -41,7 +46,9 @@ public sealed interface Provisioning extends Operation
 
     @Override
     default PlanningResult plan(PlanContext planContext) {
-        return new CloneRejoin(rejoin()).plan(options(), !(this instanceof RejoinByClone), planContext);
+        return isRewind()
+                ? new RewindRejoin(rejoin()).plan(planContext)
+                : new CloneRejoin(rejoin()).plan(options(), !(this instanceof RejoinByClone), planContext);
     }
 
     private Rejoin rejoin() {

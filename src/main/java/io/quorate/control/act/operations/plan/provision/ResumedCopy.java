@@ -30,14 +30,28 @@ public interface ResumedCopy extends Operation {
         }
 
         @Override
+        public boolean isRewind() {
+            return copy.isRewind();
+        }
+
+        @Override
+        public PlanningResult plan(PlanContext planContext) {
+            return isRewind()
+                    ? new RewindRejoin(new Rejoin(server, below)).planResumption(copy, planContext)
+                    : Provisioning.super.plan(planContext);
+        }
+
+        @Override
         public String name() {
             return "repeat-copy";
         }
 
         @Override
         public String describe() {
-            return "resume the copy to " + server + " and attach it below " + below
-                    + options().describe();
+            return isRewind()
+                    ? "resume the rewind of " + server + " and attach it below " + below
+                    : "resume the copy to " + server + " and attach it below " + below
+                            + options().describe();
         }
     }
 
@@ -51,7 +65,7 @@ public interface ResumedCopy extends Operation {
 
         @Override
         public String describe() {
-            return "attach the copied server " + server + " below " + below;
+            return "attach the " + (copy.isRewind() ? "rewound" : "copied") + " server " + server + " below " + below;
         }
 
         @Override
@@ -71,7 +85,7 @@ public interface ResumedCopy extends Operation {
 
         @Override
         public PlanningResult plan(PlanContext planContext) {
-            return new CloneRejoin(rejoin()).planAttachOnly(planContext);
+            return new CloneRejoin(rejoin()).planAttachOnly(copy.isRewind(), planContext);
         }
 
         private Rejoin rejoin() {

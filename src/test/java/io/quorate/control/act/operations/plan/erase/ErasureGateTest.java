@@ -77,7 +77,8 @@ class ErasureGateTest {
                 recipients,
                 Optional.empty(),
                 /* holdsLostBinlogTail= */ false,
-                canExport);
+                canExport,
+                Optional.empty());
     }
 
     private ErasureFacts facts(String db3) {

@@ -1,0 +1,221 @@
+package io.quorate.adapters.mysql.jdbc;
+
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
+import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.binlog.BinlogTail;
+import io.quorate.adapters.mysql.binlog.IrreversibleException;
+import io.quorate.adapters.mysql.rewind.UndoTransaction;
+import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SessionRunner;
+import io.quorate.adapters.mysql.sql.SqlText;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Privileges;
+import io.quorate.model.ServerGrant;
+import io.quorate.model.ServerVersion;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.rewind.Irreversible;
+import io.quorate.model.rewind.Irreversible.Code;
+import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.Reversibility;
+import io.quorate.model.rewind.RewindTarget;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** @param disconnect closes the connection, which drops the session's settings and locks */
+record JdbcRewinding(
+        SessionRunner calls,
+        ReplicationCommands commands,
+        RelayLogDrain.StatusSource status,
+        BinaryLogs logs,
+        Runnable disconnect)
+        implements Rewinding.Writer {
+
+    @Override
+    public Reversibility assess(GtidSet executed, GtidSet elsewhere) throws ServerException {
+        try {
+            ServerVersion version = calls.call(commands::version);
+            requireSuitableServer(version);
+            List<BinaryLogFile> files = logs.list();
+            int first = files.size();
+            GtidSet previous;
+            do {
+                if (--first < 0) {
+                    throw new IrreversibleException(
+                            Code.NOT_IN_LOG, "the errant transactions are not in its binary logs");
+                }
+                previous = logs.previousGtids(files.get(first).name()).orElse(executed);
+            } while (!UnreplicatedTransactions.of(previous, elsewhere).isEmpty());
+            BinlogTail tail = readTail(
+                    BinlogCoordinates.binary(files.get(first).name(), BinlogCopy.FIRST_EVENT_POSITION),
+                    executed,
+                    elsewhere);
+            GtidSet retained = version.isMariaDb()
+                    ? previous.union(tail.passed()).union(replicatedPart(elsewhere))
+                    : UnreplicatedTransactions.commonPart(executed, elsewhere);
+            if (retained.isEmpty()) {
+                throw new IrreversibleException(Code.SERVER, "it has no transaction in common with its source");
+            }
+            RewindTarget target = new RewindTarget(retained, fileNumber(files.get(files.size() - 1)) + 1);
+            return calls.call(session -> {
+                try {
+                    UndoTransaction undo = new UndoTransaction(session, tail, version.isMariaDb());
+                    return new Reversal(executed, tail.start(), target, undo.effects(), !undo.check());
+                } catch (IrreversibleException e) {
+                    return e.obstacle();
+                }
+            });
+        } catch (IrreversibleException e) {
+            return e.obstacle();
+        }
+    }
+
+    private void requireSuitableServer(ServerVersion version) throws ServerException, IrreversibleException {
+        if (!(version.isMariaDb() ? version.isAtLeast(10, 2, 0) : version.isAtLeast(8, 0, 0))) {
+            throw new IrreversibleException(
+                    Code.SERVER, "a rewind needs MySQL 8.0 or MariaDB 10.2, and the server runs " + version);
+        }
+        Privileges privileges = new Privileges(logs.grants());
+        List<ServerGrant.Privilege> missing = ServerGrant.of(Set.of(ServerGrant.Feature.REWIND)).stream()
+                .flatMap(grant -> privileges.missing(grant, grant.scope(), version).stream())
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IrreversibleException(
+                    Code.PRIVILEGE,
+                    "the topology account lacks " + String.join(" and ", ServerGrant.Privilege.clauses(missing)));
+        }
+        List<Row> triggerMode =
+                calls.call(session -> session.query("SHOW GLOBAL VARIABLES LIKE 'slave_run_triggers_for_rbr'"));
+        if (triggerMode.stream().anyMatch(row -> !row.textOrEmpty("value").equals("NO"))) {
+            throw new IrreversibleException(
+                    Code.SERVER, "slave_run_triggers_for_rbr would make the undo fire triggers");
+        }
+    }
+
+    /** A server that was restored from a backup has a position that its binary log does not show. */
+    private GtidSet replicatedPart(GtidSet elsewhere) throws ServerException {
+        MariaDbGtidSet position = calls.call(session -> readGtids(session, "gtid_slave_pos"));
+        return MariaDbGtidSet.of(position.lastGtids().stream()
+                .filter(gtid -> UnreplicatedTransactions.of(MariaDbGtidSet.of(List.of(gtid)), elsewhere)
+                        .isEmpty())
+                .toList());
+    }
+
+    private static MariaDbGtidSet readGtids(Session session, String variable) throws SQLException {
+        return MariaDbPosition.parse(
+                Row.firstOf(session.query("SELECT @@global." + variable)).orElse(""));
+    }
+
+    private BinlogTail readTail(BinlogCoordinates from, GtidSet executed, GtidSet elsewhere)
+            throws ServerException, IrreversibleException {
+        BinlogCoordinates end = calls.call(commands::readBinlogEnd).orElse(BinlogCoordinates.NONE);
+        BinlogTail tail = new BinlogTail(elsewhere);
+        logs.replay(from, tail);
+        tail.requireComplete(UnreplicatedTransactions.of(executed, elsewhere), end);
+        return tail;
+    }
+
+    private static long fileNumber(BinaryLogFile file) {
+        return BinlogCoordinates.binary(file.name(), 0).fileNumber();
+    }
+
+    /** Only {@code read_only} stays on during the transaction, because {@code super_read_only} would refuse it. */
+    @Override
+    public Optional<Irreversible> undo(Reversal reversal) throws ServerException {
+        BinlogTail tail;
+        try {
+            tail = readTail(
+                    reversal.start(), reversal.executed(), reversal.target().gtids());
+        } catch (IrreversibleException e) {
+            return Optional.of(e.obstacle());
+        }
+        Optional<String> strictMode = calls.call(JdbcRewinding::readStrictReadOnly);
+        try {
+            return calls.call(session -> {
+                try {
+                    boolean isMariaDb = commands.isMariaDb(session);
+                    UndoTransaction transaction = new UndoTransaction(session, tail, isMariaDb);
+                    if (strictMode.isPresent()) {
+                        session.query(isMariaDb ? "SET GLOBAL read_only = 1" : "SET GLOBAL super_read_only = 0");
+                    }
+                    transaction.run(same -> isUnchanged(same, reversal));
+                    return Optional.empty();
+                } catch (IrreversibleException e) {
+                    return Optional.of(e.obstacle());
+                }
+            });
+        } finally {
+            disconnect.run();
+            if (strictMode.isPresent()) {
+                calls.call(session -> session.query("SET GLOBAL " + strictMode.get()));
+            }
+        }
+    }
+
+    /** The assignment that keeps even privileged accounts from writing; empty if the server does not have it. */
+    private static Optional<String> readStrictReadOnly(Session session) throws SQLException {
+        return session.query("SHOW GLOBAL VARIABLES WHERE variable_name IN ('read_only', 'super_read_only')").stream()
+                .map(row -> row.textOrEmpty("variable_name") + " = " + row.textOrEmpty("value"))
+                .filter(Set.of("super_read_only = ON", "read_only = NO_LOCK_NO_ADMIN")::contains)
+                .findFirst();
+    }
+
+    private boolean isUnchanged(Session session, Reversal reversal) throws SQLException {
+        return status.read(session).executed().equals(Optional.of(reversal.executed()));
+    }
+
+    @Override
+    public void resetBinaryLogs(Reversal reversal) throws ServerException {
+        try {
+            calls.call(session -> {
+                session.queryAll(
+                        List.of("SET SESSION lock_wait_timeout = 5", "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK"));
+                if (!isUnchanged(session, reversal)) {
+                    throw new SQLException("it has executed a transaction since it was checked");
+                }
+                return session.query(commands.dialect(session).resetBinaryLogs() + " TO "
+                        + reversal.target().resetFileNumber());
+            });
+        } finally {
+            disconnect.run();
+        }
+    }
+
+    @Override
+    public boolean restoreGtids(RewindTarget target) throws ServerException {
+        List<BinaryLogFile> files = logs.list();
+        boolean isReset = !files.isEmpty() && fileNumber(files.get(0)) == target.resetFileNumber();
+        return calls.call(session -> {
+            if (isReset && readLoggedGtids(session).isEmpty()) {
+                for (String statement : restoreStatements(target.gtids())) {
+                    session.query(statement);
+                }
+            }
+            session.query("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+            return readLoggedGtids(session).equals(target.gtids());
+        });
+    }
+
+    /** The last statement completes the state, so that an interruption before it is noticed. */
+    private static List<String> restoreStatements(GtidSet gtids) {
+        return gtids.fold(
+                set -> List.of(Statements.setGtidPurged(set.toLine())),
+                state -> List.of(
+                        Statements.setReplicaPosition(state.position().toLine()),
+                        "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS",
+                        "SET GLOBAL gtid_binlog_state = " + SqlText.quote(state.toLine())));
+    }
+
+    private GtidSet readLoggedGtids(Session session) throws SQLException {
+        return commands.isMariaDb(session)
+                ? readGtids(session, "gtid_binlog_state")
+                : status.read(session).executed().orElseThrow(() -> new SQLException("gtid_executed is unknown"));
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorate.control.act.operations.plan.erase;
+
+import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.move.RejoinChecks;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.model.Instance;
+import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.rewind.Irreversible;
+import io.quorate.model.rewind.Reversal;
+import java.util.Optional;
+
+/**
+ * The further checks of the {@link ErasureGate} for a rewind. They judge the first reading only, because the permit shows that the
+ * server has not changed since.
+ */
+public record RewindRules(Erasure erasure, ErasureFacts planned) {
+
+    Optional<Refusal> checkReversible() {
+        if (!erasure.isRewind()) {
+            return Optional.empty();
+        }
+        if (planned.reversibility().orElse(null) instanceof Irreversible obstacle) {
+            return Optional.of(refusal(obstacle));
+        }
+        Reversal reversal = planned.reversal().orElse(null);
+        if (reversal == null) {
+            return refuse("its errant transactions are not known by GTID");
+        }
+        if (!planned.server().binaryLog().canBeIntermediateSource()) {
+            return refuse("it does not log replicated transactions, which may follow the errant ones");
+        }
+        return reversal.isUndone() && !wasUndoSent(reversal)
+                ? refuse("its rows do not match its binary log")
+                : Optional.empty();
+    }
+
+    /** Only an earlier attempt explains rows that have their earlier values. That attempt has found them with the later ones. */
+    private boolean wasUndoSent(Reversal reversal) {
+        return PendingCopy.inTags(planned.member().annotations().tags())
+                .filter(record -> undoesTheSame(record, reversal))
+                .isPresent();
+    }
+
+    private boolean undoesTheSame(PendingCopy record, Reversal reversal) {
+        return record.request()
+                        .rewind()
+                        .filter(target ->
+                                target.gtids().equals(reversal.target().gtids()))
+                        .isPresent()
+                && record.request()
+                        .permit()
+                        .filter(permit -> permit.hasGtidsOf(planned.server()))
+                        .isPresent();
+    }
+
+    Optional<Refusal> checkProvedOrConfirmed() {
+        Reversal reversal = planned.reversal().orElse(null);
+        if (reversal == null) {
+            return Optional.empty();
+        }
+        if (erasure.earlierAttempt().isPresent()) {
+            // A new source can lack more transactions than those of the proof or the confirmation.
+            return undoesTheSame(erasure.earlierAttempt().get(), reversal)
+                    ? Optional.empty()
+                    : refuse("it now has other errant transactions than at the request");
+        }
+        return wereNeverAcknowledged() || (erasure.isReviewed() && !erasure.needsProofOfFailure())
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        RefusalCode.ERRANT_TRANSACTIONS,
+                        "clients may have seen the errant transactions of " + erasure.server() + " succeed",
+                        "review their rows with rejoin --rewind --dry-run, and confirm with that plan's ID"));
+    }
+
+    boolean wereNeverAcknowledged() {
+        return UniqueTransactions.of(planned)
+                .filter(unique -> LosslessEnd.provesUnacknowledged(
+                        planned.member(), unique.gtids(), planned.source().orElseThrow()))
+                .isPresent();
+    }
+
+    public Refusal refusal(Irreversible obstacle) {
+        Refusal refusal = refuse(obstacle.reason()).orElseThrow();
+        return obstacle.code() == Irreversible.Code.PRIVILEGE
+                ? new Refusal(
+                        refusal.code(), refusal.reason(), "run quorate prepare --with rewind, or " + refusal.remedy())
+                : refusal;
+    }
+
+    private Optional<Refusal> refuse(String reason) {
+        Instance server = planned.server();
+        return Optional.of(new Refusal(
+                RefusalCode.ERRANT_TRANSACTIONS,
+                server.key() + " cannot be rewound: " + reason,
+                RejoinChecks.rebuildAdvice(server, planned.source().orElseThrow())));
+    }
+}

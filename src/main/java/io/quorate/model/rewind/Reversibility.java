@@ -1,0 +1,4 @@
+package io.quorate.model.rewind;
+
+/** Whether a server's errant transactions can be undone. */
+public sealed interface Reversibility permits Reversal, Irreversible {}
