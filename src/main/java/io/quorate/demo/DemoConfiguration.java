@@ -31,7 +31,7 @@ final class DemoConfiguration {
     record NodeSpec(SandboxHost host, int httpPort, int raftPort, Path file) {}
 
     /**
-     * Writes one file for each node, with the automation of {@code conf/quorate-recommended.conf.json}.
+     * Writes one file for each node, with most of the automation of {@code conf/quorate-recommended.conf.json}.
      *
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      * @param settings further configuration keys

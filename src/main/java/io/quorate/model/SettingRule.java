@@ -11,7 +11,9 @@ import java.util.Optional;
 public enum SettingRule {
     LOG_BIN(List.of("ON"), "A server without a binary log can have no replicas."),
     LOG_REPLICA_UPDATES(List.of("ON"), "A replica can be promoted only if it logs the changes that it replicates."),
-    BINLOG_FORMAT(List.of("ROW", "MIXED"), "The rows of a drill do not replicate as statements."),
+    BINLOG_FORMAT(
+            List.of("ROW", "MIXED"),
+            "The rows of a drill do not replicate as statements. `MIXED` is enough, except for a rewind."),
     ENFORCE_GTID_CONSISTENCY(List.of("ON"), "MySQL requires it for `gtid_mode`."),
     GTID_MODE(List.of("ON"), "GTIDs let every replica continue from a new primary."),
     GTID_STRICT_MODE(List.of("ON"), "A MariaDB replica otherwise applies the transactions of a diverged source."),

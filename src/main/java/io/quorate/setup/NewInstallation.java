@@ -154,7 +154,7 @@ public record NewInstallation(
                   "RaftDataDir": "/var/lib/quorate/raft",
                   "BackendDB": "sqlite",
                   "SQLite3DataFile": "/var/lib/quorate/quorate.db",
-                  // A rebuild first saves the server's errant transactions here.
+                  // A rebuild or rewind first saves the server's errant transactions here.
                   "ErrantTransactionsDirectory": "/var/lib/quorate/exports",
 
                   // "quorate init --renew" renews the certificates.

@@ -180,7 +180,7 @@ public final class RecoveryKeys {
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)
             .doc("Directory in which the leader saves a server's errant transactions before a"
-                    + " [rebuild](../operations/replicas.md). If it is not set, a server with errant transactions"
+                    + " [rebuild](../operations/replicas.md) or a rewind. If it is not set, a server with errant transactions"
                     + " is rebuilt only with `--discard-errant`, and `rejoin --clone` discards them.");
     public static final Key<Integer> AUTOMATIC_REBUILD_BANDWIDTH = AREA.nonNegativeInteger(
                     "AutomaticRebuildBandwidth", 0)

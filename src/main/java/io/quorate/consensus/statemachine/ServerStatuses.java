@@ -38,6 +38,16 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         return indexed(byKey).find(primary);
     }
 
+    /** The replicas that the failover of this primary has not brought below the successor, and that have not rejoined since. */
+    public List<InstanceKey> replicasLeftWith(InstanceKey failedPrimary) {
+        return byKey.values().stream()
+                .filter(status -> status.isUnresolved()
+                        && status.failed().equals(failedPrimary)
+                        && !status.key().equals(failedPrimary))
+                .map(ServerStatus::key)
+                .toList();
+    }
+
     public Optional<ServerStatus> of(InstanceKey key) {
         return Optional.ofNullable(byKey.get(key));
     }

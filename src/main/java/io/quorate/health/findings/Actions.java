@@ -85,7 +85,8 @@ final class Actions {
     static FindingAction rebuild(InstanceKey server) {
         return command(
                 Kind.SHOW_SERVER,
-                "Rebuild the server. That exports the transactions, and replaces all its data.",
+                "Rebuild the server. That exports the transactions, and replaces all its data. If rejoin --rewind accepts"
+                        + " the transactions, it needs no copy.",
                 "rebuild",
                 server,
                 new Option("--erase"));

@@ -27,7 +27,8 @@ final class UnacknowledgedTransactions {
                 || facts.topology()
                         .primary()
                         .flatMap(Member::instance)
-                        .filter(primary -> LosslessEnd.provesUnacknowledged(member, errant, primary))
+                        .filter(primary -> LosslessEnd.provesUnacknowledged(
+                                member, errant, primary, returned.gtid().binlogStart()))
                         .isEmpty()) {
             return List.of();
         }

@@ -29,7 +29,7 @@ public enum Condition {
     UNREACHABLE("it is unreachable"),
     MUST_NOT("its promotion rule is must_not"),
     IGNORED_HOST("it matches PromotionIgnoreHostnameFilters"),
-    COPY_PENDING("its data may be incomplete, because a copy to it has not finished", "copy-pending"),
+    COPY_PENDING("its data may be incomplete, because a copy or rewind has not finished", "copy-pending"),
     BINLOG_SERVER("it is a binlog server"),
     MULTI_SOURCE("it has several replication channels"),
     NO_BINARY_LOG("it has no binary log"),

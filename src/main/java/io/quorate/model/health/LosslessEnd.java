@@ -1,6 +1,7 @@
 package io.quorate.model.health;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
@@ -41,13 +42,15 @@ public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) 
      * Whether no client saw these errant transactions of a returned primary succeed.
      *
      * @param primary the cluster's current primary, or one of its replicas
+     * @param start the start of one of the returned primary's binary log files. Only the one after {@link #binlogFile} is proof
      */
-    public static boolean provesUnacknowledged(Member formerPrimary, GtidSet errant, Instance primary) {
+    public static boolean provesUnacknowledged(
+            Member formerPrimary, GtidSet errant, Instance primary, Optional<BinlogStart> start) {
         return !LostTransactions.isTaggedWithReusedGtids(formerPrimary)
                 && of(formerPrimary)
                         .flatMap(end -> formerPrimary
                                 .instance()
-                                .filter(returned -> end.covers(errant, returned) && end.hasNoLossOn(primary)))
+                                .filter(returned -> end.covers(errant, returned, start) && end.hasNoLossOn(primary)))
                         .isPresent();
     }
 
@@ -63,10 +66,9 @@ public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) 
      * Whether commits waited for replicas when the returned server wrote these transactions. Each start begins a new file, so a
      * later file than the next one leaves room for a time in which the server took writes without semi-sync.
      */
-    public boolean covers(GtidSet transactions, Instance returned) {
+    private boolean covers(GtidSet transactions, Instance returned, Optional<BinlogStart> fileStart) {
         return continuesOn(returned)
-                || returned.gtid()
-                        .binlogStart()
+                || fileStart
                         .filter(start -> isFollowedBy(start.file()))
                         .filter(start -> start.previousGtids().getClass() == transactions.getClass()
                                 && start.previousGtids().contains(transactions))

@@ -1,6 +1,7 @@
 package io.quorate.setup.prepare;
 
 import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.SettingRule;
 import io.quorate.setup.prepare.PreparationPlan.Remedy;
@@ -53,6 +54,7 @@ final class SettingPlanner {
                         planRule(server, rule);
                     }
                 }
+                planRowFormat(server);
                 planParallelApply(server);
                 planReadOnly(server);
             }
@@ -140,6 +142,21 @@ final class SettingPlanner {
             change(server, variable, rule == SettingRule.LOG_BIN ? "binlog" : rule.wantedValue(), isDynamic);
         } else {
             keep(server, rule);
+        }
+    }
+
+    /** MariaDB's default, {@code MIXED}, logs most changes as statements, which a rewind cannot undo. */
+    private void planRowFormat(Server server) {
+        String variable = SettingRule.BINLOG_FORMAT.variable();
+        if (!goal.topologyAccount().grants().containsKey(ServerGrant.APPLY_ROWS)
+                || !server.value(variable).equalsIgnoreCase("MIXED")) {
+            return;
+        }
+        if (fleet.isInUse(server)) {
+            plan.notes.add(server.key() + " has binlog_format = MIXED, so it cannot be rewound after a crash."
+                    + " Set ROW on the replicas first, and then on the primary.");
+        } else {
+            change(server, variable, SettingRule.BINLOG_FORMAT.wantedValue(), /* isDynamic= */ true);
         }
     }
 

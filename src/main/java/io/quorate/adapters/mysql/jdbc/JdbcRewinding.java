@@ -82,7 +82,12 @@ record JdbcRewinding(
             throw new IrreversibleException(
                     Code.SERVER, "a rewind needs MySQL 8.0 or MariaDB 10.2, and the server runs " + version);
         }
-        Privileges privileges = new Privileges(logs.grants());
+        List<String> grants = logs.grants();
+        // The account could not see a foreign key from such a schema.
+        if (grants.stream().anyMatch(grant -> grant.matches("(?s)REVOKE .*\\bSELECT\\b.* ON .*"))) {
+            throw new IrreversibleException(Code.PRIVILEGE, "the topology account's SELECT is revoked on a schema");
+        }
+        Privileges privileges = new Privileges(grants);
         List<ServerGrant.Privilege> missing = ServerGrant.of(Set.of(ServerGrant.Feature.REWIND)).stream()
                 .flatMap(grant -> privileges.missing(grant, grant.scope(), version).stream())
                 .toList();

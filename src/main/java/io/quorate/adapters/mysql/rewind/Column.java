@@ -1,8 +1,10 @@
 package io.quorate.adapters.mysql.rewind;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.adapters.mysql.binlog.IrreversibleException;
 import io.quorate.adapters.mysql.binlog.JsonText;
 import io.quorate.adapters.mysql.sql.Row;
@@ -26,7 +28,10 @@ import java.util.Optional;
  */
 record Column(int index, String name, String type, Kind kind, int size, String charset, boolean isGenerated) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Early versions of MySQL 8.0 do not escape the line breaks of an opaque value. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+            .build();
 
     /** The text of bytes is hexadecimal. */
     enum Kind {

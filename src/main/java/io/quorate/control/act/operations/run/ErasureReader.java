@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.adapters.mysql.BinaryLogFile;
+import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -15,11 +17,14 @@ import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
+import io.quorate.model.BinlogStart;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.rewind.Reversibility;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,18 +102,32 @@ record ErasureReader(
         }
     }
 
-    private static ErasureFacts withReversibility(ErasureFacts facts, ServerGateway gateway) throws ServerException {
+    private ErasureFacts withReversibility(ErasureFacts facts, ServerGateway gateway) throws ServerException {
         if (UniqueTransactions.of(facts)
                 .filter(unique -> !unique.isEmpty() && !unique.hasDiverged())
                 .isEmpty()) {
             return facts;
         }
-        return facts.with(gateway.rewinding()
+        Reversibility reversibility = gateway.rewinding()
                 .assess(
                         facts.server().gtid().executed().orElseThrow(),
                         facts.source()
                                 .flatMap(source -> source.gtid().executed())
-                                .orElseThrow()));
+                                .orElseThrow());
+        return facts.with(new ErasureFacts.Rewind(
+                reversibility,
+                services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server()),
+                readStartAfterFailure(facts, gateway.binaryLogs())));
+    }
+
+    private Optional<BinlogStart> readStartAfterFailure(ErasureFacts facts, BinaryLogs logs) throws ServerException {
+        Optional<LosslessEnd> end = facts.context().member(erasure.server()).flatMap(LosslessEnd::of);
+        for (BinaryLogFile file : logs.list()) {
+            if (end.filter(found -> found.isFollowedBy(file.name())).isPresent()) {
+                return logs.previousGtids(file.name()).map(gtids -> new BinlogStart(file.name(), gtids));
+            }
+        }
+        return Optional.empty();
     }
 
     private List<InstanceKey> recipients() {

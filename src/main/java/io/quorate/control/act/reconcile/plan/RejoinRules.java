@@ -128,6 +128,7 @@ final class RejoinRules {
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
                 || isAnotherServer(facts, server)
+                || (rejoinMode == RejoinMode.REWIND && awaitsFormerReplicas(facts, server, primary))
                 || isStillTheSourceOf(facts, status.primary())
                 // A downtime that is older than a takeover was usually begun for it.
                 || (isUnfinishedTakeover
@@ -147,6 +148,12 @@ final class RejoinRules {
                 replicatesFromFailedPrimary,
                 recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod()),
                 mayHaveDroppedUnloggedGtids(facts, status)));
+    }
+
+    /** The gate would refuse the rewind for good, although those replicas may be about to rejoin. */
+    private static boolean awaitsFormerReplicas(ServerFacts facts, Instance server, Optional<Member> primary) {
+        return !facts.statuses().replicasLeftWith(facts.key()).isEmpty()
+                && primary.filter(member -> hasAllOf(member, server)).isEmpty();
     }
 
     /** Both servers of a takeover can fail before its target has left the old primary. They return as each other's source. */

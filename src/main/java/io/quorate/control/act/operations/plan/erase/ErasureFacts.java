@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * @param failure present if an automatic copy is about to start and a recovery has left the server behind
  * @param holdsLostBinlogTail whether the server has received transactions that the source has lost in a restart
  * @param canExport whether {@code ErrantTransactionsDirectory} is set
- * @param reversibility present in the first reading for a rewind, if the errant transactions are known by GTID
+ * @param rewind present in the first reading for a rewind, if the errant transactions are known by GTID
  */
 public record ErasureFacts(
         PlanContext context,
@@ -34,7 +35,7 @@ public record ErasureFacts(
         Optional<Failure> failure,
         boolean holdsLostBinlogTail,
         boolean canExport,
-        Optional<Reversibility> reversibility) {
+        Optional<Rewind> rewind) {
 
     /**
      * @param failedServer the server that had this address when the recovery began; empty if that is not recorded
@@ -42,11 +43,23 @@ public record ErasureFacts(
      */
     public record Failure(RecoveryRecord recovery, Optional<LastKnownServer> failedServer, boolean sharesHistory) {}
 
+    /**
+     * @param replicasLeftBehind the server's former replicas, which may have received its errant transactions
+     * @param startAfterFailure the start of the binary log file after the last one that a lossless primary was seen to write. A
+     *     probe has that only until the next restart
+     */
+    public record Rewind(
+            Reversibility reversibility,
+            List<InstanceKey> replicasLeftBehind,
+            Optional<BinlogStart> startAfterFailure) {}
+
     public Optional<Reversal> reversal() {
-        return reversibility.filter(Reversal.class::isInstance).map(Reversal.class::cast);
+        return rewind.map(Rewind::reversibility)
+                .filter(Reversal.class::isInstance)
+                .map(Reversal.class::cast);
     }
 
-    public ErasureFacts with(Reversibility assessment) {
+    public ErasureFacts with(Rewind assessment) {
         return new ErasureFacts(
                 context,
                 server,

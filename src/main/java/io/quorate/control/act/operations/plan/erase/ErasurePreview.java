@@ -60,11 +60,10 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
     }
 
     private List<String> describeRewind() {
-        List<String> risks = new ArrayList<>();
-        risks.add(
-                new RewindRules(erasure, facts).wereNeverAcknowledged()
-                        ? "no client has seen these transactions succeed"
-                        : "CLIENTS MAY HAVE SEEN these transactions succeed");
+        List<String> risks = new ArrayList<>(new RewindRules(erasure, facts).doubts());
+        if (risks.isEmpty()) {
+            risks.add("no client has seen these transactions succeed");
+        }
         for (TableEffect table : facts.reversal().map(Reversal::tables).orElse(List.of())) {
             risks.add("in " + table.name() + ", the rewind deletes " + Plurals.of(table.deleted(), "row")
                     + ", restores " + table.restored() + " and changes back " + table.changedBack());

@@ -5,9 +5,12 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.move.RejoinChecks;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.health.LosslessEnd;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,7 +23,7 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
         if (!erasure.isRewind()) {
             return Optional.empty();
         }
-        if (planned.reversibility().orElse(null) instanceof Irreversible obstacle) {
+        if (planned.rewind().map(ErasureFacts.Rewind::reversibility).orElse(null) instanceof Irreversible obstacle) {
             return Optional.of(refusal(obstacle));
         }
         Reversal reversal = planned.reversal().orElse(null);
@@ -65,18 +68,38 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
                     ? Optional.empty()
                     : refuse("it now has other errant transactions than at the request");
         }
-        return wereNeverAcknowledged() || (erasure.isReviewed() && !erasure.needsProofOfFailure())
-                ? Optional.empty()
-                : Optional.of(new Refusal(
+        if (erasure.isReviewed() && !erasure.needsProofOfFailure()) {
+            return Optional.empty();
+        }
+        return doubts().stream()
+                .findFirst()
+                .map(doubt -> new Refusal(
                         RefusalCode.ERRANT_TRANSACTIONS,
-                        "clients may have seen the errant transactions of " + erasure.server() + " succeed",
-                        "review their rows with rejoin --rewind --dry-run, and confirm with that plan's ID"));
+                        erasure.server() + " is not rewound without a confirmation: " + doubt,
+                        "review the rows with rejoin --rewind --dry-run, and run that plan with --plan"));
     }
 
-    boolean wereNeverAcknowledged() {
+    /** What an operator must accept. Empty if the rewind is provably safe. */
+    List<String> doubts() {
+        List<String> doubts = new ArrayList<>();
+        if (!wereNeverAcknowledged()) {
+            doubts.add("clients may have seen its errant transactions succeed");
+        }
+        List<InstanceKey> replicas = planned.rewind().orElseThrow().replicasLeftBehind();
+        if (!replicas.isEmpty()) {
+            doubts.add(replicas + " may have its errant transactions too, which no GTID would show once it has been the"
+                    + " primary again");
+        }
+        return doubts;
+    }
+
+    private boolean wereNeverAcknowledged() {
         return UniqueTransactions.of(planned)
                 .filter(unique -> LosslessEnd.provesUnacknowledged(
-                        planned.member(), unique.gtids(), planned.source().orElseThrow()))
+                        planned.member(),
+                        unique.gtids(),
+                        planned.source().orElseThrow(),
+                        planned.rewind().orElseThrow().startAfterFailure()))
                 .isPresent();
     }
 
