@@ -278,7 +278,7 @@ class ProvisioningIT {
         assertSameRows(fixture, broken, fixture.primary());
     }
 
-    private static Process startClient(FailoverFixture fixture, Path output, String... arguments) throws IOException {
+    static Process startClient(FailoverFixture fixture, Path output, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",

@@ -29,8 +29,8 @@ record Plan(
         boolean restoresBackups,
         List<ClusterPlan> clusters) {
 
-    /** Lower seeds keep their plans, because tests and mutants name them. They rewind only with the recommended sample. */
-    static final long FIRST_SEED_WITH_REWIND_INCIDENTS = 3_000_000;
+    /** Lower seeds keep their plans, because tests and mutants name them. */
+    static final long FIRST_SEED_WITH_REWINDS = 3_000_000;
 
     static Plan draw(long seed) {
         Dice dice = new Dice(new SplittableRandom(seed));
@@ -40,8 +40,7 @@ record Plan(
         int clusterCount = dice.pick(mix == Episode.Mix.LONG ? List.of(1, 1, 1, 1, 2) : List.of(2, 2, 2, 3));
         List<ClusterPlan> clusters = new ArrayList<>();
         for (String name : List.of("a", "b", "c").subList(0, clusterCount)) {
-            clusters.add(
-                    ClusterPlan.draw(dice.split(), name, isRecommended, mix, seed >= FIRST_SEED_WITH_REWIND_INCIDENTS));
+            clusters.add(ClusterPlan.draw(dice.split(), name, isRecommended, mix, seed >= FIRST_SEED_WITH_REWINDS));
         }
         Map<HookPoint, Duration> slowHooks = new EnumMap<>(HookPoint.class);
         for (HookPoint point : List.of(HookPoint.PRE_FAILOVER, HookPoint.FENCING, HookPoint.POST_FAILOVER)) {

@@ -124,6 +124,9 @@ final class Scenario {
         sim.recordCoverage(plan.flavor() == Flavor.MARIADB ? Coverage.MARIADB : Coverage.MYSQL);
         if (plan.isRecommended()) {
             RecommendedConfiguration.applyTo(sim);
+            if (plan.seed() < Plan.FIRST_SEED_WITH_REWINDS) {
+                sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            }
             sim.recordCoverage(Coverage.RECOMMENDED_CONFIGURATION);
         } else {
             if (dice.oneIn(6)) {

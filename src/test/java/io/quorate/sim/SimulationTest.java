@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long FIXED_FIRST_SEED = 1;
-    private static final int FIXED_SEED_COUNT = 300;
+    private static final int FIXED_SEED_COUNT = 360;
+    private static final int REWIND_SEED_COUNT = 60;
     private static final int COMPARED_SEED_COUNT = 8;
 
     /**
@@ -63,7 +64,8 @@ class SimulationTest {
 
         boolean isFixed = firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT;
         LongStream seeds = LongStream.concat(
-                isFixed ? Mutants.seeds() : LongStream.empty(), LongStream.range(firstSeed, firstSeed + seedCount));
+                isFixed ? LongStream.concat(Mutants.seeds(), rewindSeeds()) : LongStream.empty(),
+                LongStream.range(firstSeed, firstSeed + seedCount));
 
         SeedSeries series = SeedSeries.run(seeds.distinct().limit(seedCount).sorted(), threadCount());
 
@@ -79,6 +81,10 @@ class SimulationTest {
                     .as("seeds that finish a copy")
                     .isGreaterThan(seedCount / 6);
         }
+    }
+
+    private static LongStream rewindSeeds() {
+        return LongStream.range(0, REWIND_SEED_COUNT).map(n -> Plan.FIRST_SEED_WITH_REWINDS + n);
     }
 
     @Test

@@ -97,6 +97,19 @@ class PrepareStockIT {
 
     @Tag("long")
     @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
+    void logsRowsIfServersAreToBeRewound(ServerDistribution distribution) throws IOException {
+        prepare.settings.put("AutomaticRejoin", "rewind");
+
+        buildsAClusterFromStockSettings(distribution);
+
+        assertThat(servers)
+                .allSatisfy(server ->
+                        assertThat(server.queryOne("SELECT @@binlog_format")).contains("ROW"));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_0_12", "MYSQL_8_0", "MYSQL_9", "MARIADB_10_11", "MARIADB_11_8"})
     void buildsAClusterOnOtherVersions(ServerDistribution distribution) throws IOException {
         prepare.settings.put("AutomaticRejoin", "clone");

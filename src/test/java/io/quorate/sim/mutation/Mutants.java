@@ -256,6 +256,16 @@ public final class Mutants {
                     "loss::checkExported"),
             withoutGateCheck(
                     "The gate does not check the donor again", Invariant.COPY_CAN_FINISH, 294, "loss::checkDonor"),
+            withoutGateCheck(
+                    "The gate admits a rewind of what cannot be undone",
+                    Invariant.NO_EXCEPTION,
+                    3_000_005,
+                    "rewind::checkReversible"),
+            withoutGateCheck(
+                    "The gate admits a rewind without proof or confirmation",
+                    Invariant.ERASURE_PERMITTED,
+                    3_000_037,
+                    "rewind::checkProvedOrConfirmed"),
             new Mutant(
                     "The gate does not run again before the destructive statement",
                     Invariant.ERASED_SERVER_UNUSED,

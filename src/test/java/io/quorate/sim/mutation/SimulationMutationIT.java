@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 class SimulationMutationIT {
 
     private static final int MAX_SEEDS = Integer.getInteger("mutation.seeds", 2_000);
+    private static final long MILLION = 1_000_000;
 
     static List<Mutant> mutants() {
         Pattern bugFilter = Pattern.compile(System.getProperty("mutation.bugs", ""));
@@ -50,7 +51,10 @@ class SimulationMutationIT {
     private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner) {
         LongFunction<String> originalRunner = new SeedRunner();
         Map<Long, String> otherFailures = new TreeMap<>();
-        long[] seeds = LongStream.concat(LongStream.of(mutant.seed()), LongStream.rangeClosed(1, MAX_SEEDS))
+        // Some incidents occur only from a certain million on.
+        long base = mutant.seed() / MILLION * MILLION;
+        long[] seeds = LongStream.concat(
+                        LongStream.of(mutant.seed()), LongStream.rangeClosed(base + 1, base + MAX_SEEDS))
                 .distinct()
                 .toArray();
         for (long seed : seeds) {
@@ -67,7 +71,7 @@ class SimulationMutationIT {
         fail(
                 "No seed up to %d violates %s with the bug \"%s\" and passes without it. Extend Scenario or the"
                         + " invariant, or add a patch for any new guard that prevents the bug. Other failures: %s",
-                MAX_SEEDS, mutant.invariant(), mutant, otherFailures);
+                base + MAX_SEEDS, mutant.invariant(), mutant, otherFailures);
     }
 
     /** Each reloaded simulation adds a filter to the shared logger context. */

@@ -31,18 +31,17 @@ import java.util.stream.Collectors;
 final class RewoundServer implements AutoCloseable {
 
     private final MySqlFixture fixture = new MySqlFixture();
-    private final Connection application;
+    private Connection application;
     final SandboxServer server;
     final ServerWriter gateway;
 
     RewoundServer(ServerDistribution distribution) throws SQLException, ServerException {
         fixture.assumeAvailable(distribution);
         server = fixture.sandbox().start(ServerSpec.of(distribution).with("default-time-zone=+05:30"));
-        application = server.connect();
+        connect();
         gateway = MySqlFixture.operationsGateway(server.key());
         ServerVersion version = gateway.probe().version();
-        for (String host : column("SELECT host FROM mysql.user WHERE user = 'quorate'")) {
-            String account = "'quorate'@" + SqlText.quote(host);
+        for (String account : topologyAccounts()) {
             execute("REVOKE ALL PRIVILEGES, GRANT OPTION FROM " + account);
             for (ServerGrant grant : ServerGrant.of(Set.of(ServerGrant.Feature.CORE, ServerGrant.Feature.REWIND))) {
                 for (String clause : ServerGrant.Privilege.clauses(grant.privileges(version, grant.scope()))) {
@@ -51,7 +50,23 @@ final class RewoundServer implements AutoCloseable {
             }
         }
         gateway.close();
+    }
+
+    private void connect() throws SQLException {
+        application = server.connect();
         execute("SET NAMES utf8mb4", "SET SESSION sql_mode = ''");
+    }
+
+    List<String> topologyAccounts() throws SQLException {
+        return column("SELECT host FROM mysql.user WHERE user = 'quorate'").stream()
+                .map(host -> "'quorate'@" + SqlText.quote(host))
+                .toList();
+    }
+
+    void crash() throws SQLException {
+        server.kill();
+        server.start();
+        connect();
     }
 
     boolean isMariaDb() {

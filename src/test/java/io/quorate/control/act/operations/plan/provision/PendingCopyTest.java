@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.rewind.RewindTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -103,5 +105,18 @@ class PendingCopyTest {
     @ValueSource(strings = {"phase:cloning", "donor:db2:3306", "started:2026-01-02T03:04:05Z", "bandwidth:50"})
     void anIncompleteRecordIsNotARecord(String field) {
         assertThat(PendingCopy.parse(STORED.replace(field, ""))).isEmpty();
+    }
+
+    @Test
+    void theStoredRecordOfARewindKeepsItsTarget() {
+        String tag =
+                "phase:resetting;percent:100;donor:db2:3306;below:db2:3306;started:2026-01-01T00:00:00Z;id:a;attempt:1;"
+                        + "baseline:0-2-7,0-1-90;erase:true;bandwidth:0;serverId:1;gtids:0-2-7,0-1-93;resetFile:5";
+
+        PendingCopy record = PendingCopy.parse(tag).orElseThrow();
+
+        assertThat(record.phase()).isEqualTo(PendingCopy.Phase.RESETTING);
+        assertThat(record.request().rewind()).contains(new RewindTarget(GtidSet.parse("0-2-7,0-1-90"), 5));
+        assertThat(record.toTag()).isEqualTo(tag);
     }
 }

@@ -1,0 +1,288 @@
+package io.quorate.adapters.mysql.rewind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.rewind.Irreversible;
+import io.quorate.model.rewind.Irreversible.Code;
+import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.Reversal.TableEffect;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What a rewind refuses, and how it continues after an interruption, on real servers. */
+@ParameterizedClass
+@MethodSource("io.quorate.adapters.mysql.rewind.RewindPropertyIT#versions")
+class RewindObstaclesIT {
+
+    private static RewoundServer server;
+
+    @Parameter
+    ServerDistribution distribution;
+
+    private Rewinding.Writer rewinding;
+    private GtidSet common;
+
+    @BeforeParameterizedClassInvocation
+    static void start(ServerDistribution distribution) throws Exception {
+        server = new RewoundServer(distribution);
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() throws Exception {
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+    }
+
+    @BeforeEach
+    void createTables() throws Exception {
+        server.reset();
+        server.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, u INT UNIQUE, note LONGTEXT, doc JSON)",
+                "INSERT INTO t VALUES (1, 1, 'secret', '{\"a\": \"a long enough text\", \"b\": 1}'), (2, 2, 'two', NULL)",
+                "CREATE TABLE child (id INT PRIMARY KEY, u INT, FOREIGN KEY (u) REFERENCES t (u)"
+                        + " ON UPDATE CASCADE ON DELETE SET NULL)",
+                "INSERT INTO child VALUES (1, 1)",
+                "CREATE TABLE keyless (id INT NOT NULL UNIQUE)",
+                "CREATE TABLE old (id INT PRIMARY KEY) ENGINE = MyISAM",
+                "CREATE TABLE plain (id INT PRIMARY KEY, u INT UNIQUE)",
+                "INSERT INTO plain VALUES (1, 1), (2, 2)");
+        rewinding = server.gateway.rewinding();
+        common = server.executed();
+    }
+
+    private void run(String script) throws Exception {
+        server.execute(script.split("; "));
+    }
+
+    private void assertRefused(Code code) throws Exception {
+        Map<String, List<String>> rows = server.checksums();
+        GtidSet executed = server.executed();
+
+        Irreversible obstacle = server.rewindTo(common).orElseThrow();
+
+        assertThat(obstacle.code()).as(obstacle.reason()).isEqualTo(code);
+        assertThat(obstacle.reason()).doesNotContain("secret");
+        assertThat(server.checksums()).isEqualTo(rows);
+        assertThat(server.executed()).isEqualTo(executed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            STATEMENT | CREATE TABLE secret (id INT PRIMARY KEY)
+            STATEMENT | INSERT INTO plain VALUES (3, 3); TRUNCATE plain
+            STATEMENT | SET binlog_format = STATEMENT; UPDATE t SET note = 'secret 2'; SET binlog_format = ROW
+            XA | XA START 'x'; INSERT INTO plain VALUES (3, 3); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'
+            PARTIAL_IMAGE | SET binlog_row_image = MINIMAL; UPDATE plain SET u = 9 WHERE id = 1; SET binlog_row_image = FULL
+            PARTIAL_IMAGE | SET binlog_row_image = NOBLOB; UPDATE t SET id = 9 WHERE id = 2; SET binlog_row_image = FULL
+            TABLE | INSERT INTO keyless VALUES (1)
+            TABLE | INSERT INTO old VALUES (1)
+            TABLE | INSERT INTO mysql.time_zone_name VALUES (UUID(), 1)
+            TABLE | INSERT INTO plain VALUES (3, 3); SET sql_log_bin = 0; ALTER TABLE plain ADD x INT; SET sql_log_bin = 1
+            TABLE | INSERT INTO plain VALUES (3, 3); SET sql_log_bin = 0; ALTER TABLE plain MODIFY u TEXT(9), DROP KEY u; SET sql_log_bin = 1
+            CASCADE | DELETE FROM t WHERE id = 1
+            CASCADE | UPDATE t SET u = 7 WHERE id = 1
+            CASCADE | REPLACE INTO t VALUES (1, 1, 'new', NULL)
+            ROW_DIFFERS | UPDATE t SET note = 'a'; SET sql_log_bin = 0; UPDATE t SET note = 'A'; SET sql_log_bin = 1
+            ROW_DIFFERS | DELETE FROM plain; SET sql_log_bin = 0; INSERT INTO plain VALUES (1, 5); SET sql_log_bin = 1
+            ROW_DIFFERS | UPDATE t SET note = 'a'; SET sql_log_bin = 0; UPDATE t SET note = 'b'; SET sql_log_bin = 1; UPDATE t SET note = 'c'
+            REJECTED | UPDATE t SET note = 'a'; DELETE FROM plain WHERE id = 1; SET sql_log_bin = 0; INSERT INTO plain VALUES (7, 1); SET sql_log_bin = 1
+            TOO_LARGE | UPDATE t SET note = REPEAT('x', 9000000)
+            TOO_LARGE | INSERT INTO plain WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 142) SELECT 1000 * a.i + b.i, NULL FROM n a, n b
+            """)
+    void refusesWithoutAChange(Code code, String script) throws Exception {
+        run(script);
+
+        assertRefused(code);
+    }
+
+    @Test
+    void refusesPartialJsonAndCompressedTransactionsOfMySql() throws Exception {
+        assumeFalse(server.isMariaDb());
+        run("SET binlog_row_value_options = PARTIAL_JSON; UPDATE t SET doc = JSON_SET(doc, '$.b', 2);"
+                + " SET binlog_row_value_options = ''");
+        assertRefused(Code.PARTIAL_JSON);
+
+        assumeTrue(server.server.version() >= 80_020);
+        common = server.executed();
+        run("SET GLOBAL read_only = 0; SET binlog_transaction_compression = 1; UPDATE t SET note = REPEAT('x', 999);"
+                + " SET binlog_transaction_compression = 0");
+        assertRefused(Code.UNKNOWN_EVENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            TABLE | (id INT PRIMARY KEY, note TEXT) WITH SYSTEM VERSIONING | log_bin_compress = 0
+            TABLE | (id INT PRIMARY KEY, note TEXT UNIQUE) | log_bin_compress = 0
+            COLUMN_TYPE | (id INT PRIMARY KEY, note TEXT COMPRESSED) | log_bin_compress = 0
+            UNKNOWN_EVENT | (id INT PRIMARY KEY, note TEXT) | log_bin_compress = 1
+            SERVER | (id INT PRIMARY KEY, note TEXT) | slave_run_triggers_for_rbr = YES
+            """)
+    void refusesTheSpecialitiesOfMariaDb(Code code, String definition, String setting) throws Exception {
+        assumeTrue(server.isMariaDb());
+        run("CREATE TABLE special " + definition);
+        common = server.executed();
+        run("SET GLOBAL " + setting + "; INSERT INTO special VALUES (1, REPEAT('x', 999))");
+        try {
+            assertRefused(code);
+        } finally {
+            run("SET GLOBAL log_bin_compress = 0, GLOBAL slave_run_triggers_for_rbr = NO");
+        }
+    }
+
+    @Test
+    void refusesIfATransactionThatMustStayFollows() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3)");
+        GtidSet errant = server.executed();
+        run(
+                server.isMariaDb()
+                        ? "SET gtid_domain_id = 5; INSERT INTO plain VALUES (4, 4); SET gtid_domain_id = 0"
+                        : "INSERT INTO plain VALUES (4, 4)");
+        common = common.union(server.executed().subtract(errant));
+
+        assertRefused(Code.NOT_AT_END);
+    }
+
+    @Test
+    void refusesIfAnErrantTransactionIsPurged() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3); FLUSH LOCAL BINARY LOGS; INSERT INTO plain VALUES (4, 4)");
+        if (server.server.version() >= 110_400) {
+            run("SET GLOBAL slave_connections_needed_for_purge = 0");
+        }
+        String current = server.gateway.readBinlogEnd().orElseThrow().file();
+        await().until(() -> {
+            run("FLUSH LOCAL ENGINE LOGS; PURGE BINARY LOGS TO '" + current + "'");
+            return server.column("SHOW BINARY LOGS").size() == 1;
+        });
+
+        assertRefused(Code.NOT_IN_LOG);
+    }
+
+    @Test
+    void refusesWithoutThePrivilegeToReadRows() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3)");
+        changeGrants("REVOKE SELECT ON *.* FROM");
+        try {
+            assertRefused(Code.PRIVILEGE);
+        } finally {
+            changeGrants("GRANT SELECT ON *.* TO");
+        }
+    }
+
+    @Test
+    void refusesIfASchemaIsHiddenFromTheAccount() throws Exception {
+        assumeTrue(!server.isMariaDb() && server.server.version() >= 80_016);
+        run("INSERT INTO plain VALUES (3, 3); SET GLOBAL partial_revokes = 1");
+        changeGrants("REVOKE SELECT ON other.* FROM");
+        try {
+            assertRefused(Code.PRIVILEGE);
+        } finally {
+            changeGrants("GRANT SELECT ON other.* TO");
+            run("SET GLOBAL partial_revokes = 0");
+        }
+    }
+
+    private void changeGrants(String statement) throws Exception {
+        for (String account : server.topologyAccounts()) {
+            run("SET GLOBAL read_only = 0; SET sql_log_bin = 0; " + statement + " " + account
+                    + "; SET sql_log_bin = 1");
+        }
+        server.gateway.close();
+    }
+
+    @Test
+    void showsTheNetEffectOnEachRow() throws Exception {
+        run(
+                "UPDATE t SET note = 'zwei' WHERE id = 2; UPDATE t SET note = 'två' WHERE id = 2; DELETE FROM plain WHERE id = 1;"
+                        + " INSERT INTO plain VALUES (3, NULL), (4, 4); DELETE FROM plain WHERE id = 4");
+
+        assertThat(((Reversal) server.assess(common)).tables())
+                .containsExactly(
+                        new TableEffect(
+                                "app.t", 0, 0, 1, List.of("change (id=2) from (note='två') back to (note='two')")),
+                        new TableEffect("app.plain", 1, 1, 0, List.of("restore (id=1, u=1)", "delete (id=3, u=NULL)")));
+    }
+
+    @Test
+    void rewindsTheLargestAllowedChange() throws Exception {
+        Map<String, List<String>> rows = server.checksums();
+        run("INSERT INTO t (id, note) WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 200)"
+                + " SELECT 1000 * a.i + b.i, REPEAT('x', 700) FROM n a, n b WHERE a.i <= 100");
+
+        assertThat(server.rewindTo(common)).isEmpty();
+
+        assertThat(server.checksums()).isEqualTo(rows);
+    }
+
+    @Test
+    void aWriteAfterTheCheckStopsTheUndoAndTheReset() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3)");
+        Reversal reversal = (Reversal) server.assess(common);
+        run("SET GLOBAL read_only = 0; INSERT INTO plain VALUES (4, 4)");
+        GtidSet executed = server.executed();
+
+        assertThat(rewinding.undo(reversal)).map(Irreversible::code).contains(Code.CHANGED);
+        assertThatThrownBy(() -> rewinding.resetBinaryLogs(reversal)).isInstanceOf(ServerException.class);
+        assertThat(rewinding.restoreGtids(reversal.target())).isFalse();
+
+        assertThat(server.column("SELECT id FROM plain ORDER BY 1")).containsExactly("1", "2", "3", "4");
+        assertThat(server.executed()).isEqualTo(executed);
+    }
+
+    /** The sandbox's servers do not sync their commits, so this also needs the flushes. */
+    @Test
+    void everyStepSurvivesACrashAndMayBeRepeated() throws Exception {
+        Map<String, List<String>> rows = server.checksums();
+        run(
+                "UPDATE plain SET u = u + 10; DELETE FROM plain WHERE id = 1; INSERT INTO plain VALUES (3, 1); FLUSH LOCAL LOGS");
+        server.crash();
+        Reversal reversal = (Reversal) server.assess(common);
+        assertThat(reversal.isUndone()).isFalse();
+
+        assertThat(rewinding.undo(reversal)).isEmpty();
+        server.crash();
+        assertThat(((Reversal) server.assess(common)).isUndone()).isTrue();
+        assertThat(rewinding.undo(reversal)).isEmpty();
+
+        rewinding.resetBinaryLogs(reversal);
+        server.crash();
+        assertThat(rewinding.restoreGtids(reversal.target())).isTrue();
+        server.crash();
+        assertThat(rewinding.restoreGtids(reversal.target())).isTrue();
+
+        assertThat(server.checksums()).isEqualTo(rows);
+        assertThat(server.executed()).isEqualTo(common);
+    }
+
+    @Test
+    void aServerThatSomeoneElseHasResetGetsNoGtids() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3)");
+        Reversal reversal = (Reversal) server.assess(common);
+        server.gateway.history().reset();
+
+        assertThat(rewinding.restoreGtids(reversal.target())).isFalse();
+
+        assertThat(server.gateway.binaryLogs().list()).hasSize(1);
+        if (server.isMariaDb()) {
+            run("SET GLOBAL gtid_slave_pos = ''");
+        }
+    }
+}

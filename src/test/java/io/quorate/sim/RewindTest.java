@@ -1,0 +1,283 @@
+package io.quorate.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.move.Rejoin;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.model.ServerStatus;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.StatementOutcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripted rewinds. {@link ErasureChecks} judges each statement, as it does in the seeds. */
+@ParameterizedClass
+@EnumSource(Flavor.class)
+class RewindTest {
+
+    private static final Duration LONGER_THAN_ANY_RETRY = Duration.ofSeconds(70);
+
+    private enum Interruption {
+        LEADER_CRASH,
+        SERVER_CRASH,
+        LOSE_REPLY,
+        LOSE_REQUEST,
+        DELAY,
+        FAIL
+    }
+
+    @Parameter
+    Flavor flavor;
+
+    @TempDir
+    Path exports;
+
+    private Simulation sim;
+    private ErasureOperator operator;
+    private SimServer oldPrimary;
+
+    /** The script starts once db1 has failed with commits that no replica has. */
+    private void afterFailover(String durability, String onReturn, Runnable beforeFailure, Runnable script) {
+        Simulation.run(simulation -> {
+            sim = simulation;
+            sim.setFlavor(flavor);
+            operator = new ErasureOperator(sim, exports);
+            sim.configure(DurabilityKeys.DURABILITY, durability);
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);
+            sim.addCluster("db1", "db2", "db3", "db4");
+            oldPrimary = sim.server("db1");
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            if (durability.equals("lossless")) {
+                sim.await(
+                        "the guarantee",
+                        () -> LosslessChecks.recordOf(sim, sim.key("db1")).isGuaranteed());
+            }
+            sim.sleep(Duration.ofSeconds(6));
+            beforeFailure.run();
+            List.of("db2", "db3", "db4").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
+            sim.sleep(Duration.ofMillis(500));
+            sim.faults().kill("db1");
+            sim.awaitRecovery();
+            script.run();
+        });
+    }
+
+    private void afterFailover(String durability, String onReturn, Runnable script) {
+        afterFailover(durability, onReturn, () -> {}, script);
+    }
+
+    private void restartOldPrimary() {
+        sim.faults().restart("db1", /* isWritable= */ false, 0);
+        assertThat(errantWrites()).isNotEmpty();
+    }
+
+    private SimServer successor() {
+        return sim.checkedCluster(oldPrimary).newestPrimary();
+    }
+
+    private SortedSet<Long> errantWrites() {
+        SortedSet<Long> writes = oldPrimary.heldWrites();
+        writes.removeAll(successor().heldWrites());
+        return writes;
+    }
+
+    private void assertRejoins() {
+        sim.waitUntil(
+                () -> oldPrimary.isReplicating() && !sim.tags("db1").containsKey(PendingCopy.TAG),
+                LONGER_THAN_ANY_RETRY);
+        assertThat(sim.tags("db1")).doesNotContainKey(PendingCopy.TAG);
+        assertThat(oldPrimary.isReplicating()).isTrue();
+        SortedSet<Long> expected = successor().heldWrites();
+        sim.await("it catches up", () -> oldPrimary.heldWrites().containsAll(expected));
+        assertThat(errantWrites()).isEmpty();
+        assertThat(sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(oldPrimary.key())
+                        .filter(ServerStatus::isUnresolved))
+                .isEmpty();
+    }
+
+    private void assertStaysAsItIs() {
+        SortedSet<Long> writes = oldPrimary.heldWrites();
+        sim.sleep(LONGER_THAN_ANY_RETRY);
+        assertThat(oldPrimary.heldWrites()).isEqualTo(writes);
+        assertThat(oldPrimary.isReplicating()).isFalse();
+        assertThat(sim.tags("db1")).doesNotContainKey(PendingCopy.TAG);
+    }
+
+    private static void assertRefused(Optional<OperationReport> report, RefusalCode code) {
+        assertThat(report)
+                .get()
+                .isInstanceOfSatisfying(
+                        OperationReport.Refused.class,
+                        refused -> assertThat(refused.refusal().code()).isEqualTo(code));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Interruption.class)
+    void aRewindEndsWithoutAPersonWhicheverStatementIsInterrupted(Interruption interruption) {
+        AtomicBoolean isInjected = new AtomicBoolean(true);
+        int count = 0;
+        while (isInjected.getAndSet(false)) {
+            AtomicInteger statementsLeft = new AtomicInteger(++count);
+            Predicate<Statement> isHit = statement -> statement.server() == oldPrimary
+                    && statementsLeft.decrementAndGet() == 0
+                    && !isInjected.getAndSet(true);
+            afterFailover("lossless", "rewind", () -> {
+                sim.network().setStatementTimeout(Duration.ofSeconds(10));
+                restartOldPrimary();
+                interrupt(interruption, isHit);
+
+                assertRejoins();
+                statementsLeft.set(0);
+            });
+        }
+        assertThat(count).isGreaterThan(8);
+    }
+
+    private void interrupt(Interruption interruption, Predicate<Statement> isHit) {
+        Faults faults = sim.faults();
+        switch (interruption) {
+            case LEADER_CRASH -> faults.beforeStatement(isHit, () -> faults.crashLeader(Duration.ofSeconds(5)));
+            case SERVER_CRASH ->
+                faults.beforeStatement(isHit, () -> {
+                    faults.kill("db1");
+                    faults.runAfter(Duration.ofSeconds(1), () -> faults.restart("db1", /* isWritable= */ false, 0));
+                });
+            default -> faults.onStatement(isHit, StatementOutcome.valueOf(interruption.name()));
+        }
+    }
+
+    @Test
+    void commitsThatClientsSawSucceedAreUndoneOnlyAfterAReview() {
+        afterFailover("unmanaged", "rewind", () -> {
+            restartOldPrimary();
+            assertStaysAsItIs();
+            assertRefused(
+                    operator.rewind("db1", successor().name(), /* confirms= */ false), RefusalCode.ERRANT_TRANSACTIONS);
+
+            operator.rewind("db1", successor().name(), /* confirms= */ true);
+
+            assertRejoins();
+        });
+    }
+
+    @Test
+    void aWriteAfterTheRestartEndsTheProof() {
+        afterFailover("lossless", "rewind", () -> {
+            restartOldPrimary();
+            sim.faults().writeErrantTransaction("db1");
+
+            assertStaysAsItIs();
+        });
+    }
+
+    @Test
+    void anOperatorNeedsNoReviewIfThereIsProof() {
+        afterFailover("lossless", "attach", () -> {
+            restartOldPrimary();
+            assertStaysAsItIs();
+
+            operator.rewind("db1", successor().name(), /* confirms= */ false);
+
+            assertRejoins();
+        });
+    }
+
+    @Test
+    void whatCannotBeUndoneIsRefusedEvenAfterAReview() {
+        afterFailover("lossless", "rewind", () -> {
+            oldPrimary.logStatements();
+            restartOldPrimary();
+            assertStaysAsItIs();
+
+            assertRefused(
+                    operator.rewind("db1", successor().name(), /* confirms= */ true), RefusalCode.ERRANT_TRANSACTIONS);
+        });
+    }
+
+    @Test
+    void aRewindWaitsForAReplicaThatMayHaveTheSameTransactions() {
+        Runnable loseReplica = () -> {
+            sim.faults().kill("db4");
+            sim.sleep(Duration.ofSeconds(30));
+        };
+        afterFailover("lossless", "rewind", loseReplica, () -> {
+            restartOldPrimary();
+            assertStaysAsItIs();
+
+            sim.network().cut("db4", "db1");
+            sim.faults().endOutage("db4");
+
+            assertRejoins();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undo", "RESET", "set the GTIDs"})
+    void aRewindContinuesBelowTheNextPrimary(String statementText) {
+        afterFailover("lossless", "rewind", () -> {
+            SimServer second = successor();
+            operatorAcknowledges();
+            restartOldPrimary();
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.text().startsWith(statementText),
+                            () -> sim.faults().kill(second.name()));
+            sim.await("another failover", () -> successor() != second);
+
+            assertRejoins();
+        });
+    }
+
+    private void operatorAcknowledges() {
+        new SimOperator(sim, sim.checkedCluster(oldPrimary)).acknowledgeRecoveries();
+        sim.sleep(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void aServerWithoutItsGtidsDoesNotSimplyRejoin() {
+        afterFailover("lossless", "rewind", () -> {
+            restartOldPrimary();
+            sim.faults().onStatement(statement -> statement.text().startsWith("set the GTIDs"), StatementOutcome.FAIL);
+            sim.await(
+                    "the failure",
+                    () -> PendingCopy.inTags(sim.tags("db1"))
+                            .filter(record -> !record.error().isEmpty())
+                            .isPresent());
+            sim.sleep(Duration.ofMillis(500));
+
+            OperationReport report = sim.await(sim.awaitLeader()
+                    .controlPlane()
+                    .operations()
+                    .run(OperationRequest.of(
+                            new Rejoin(oldPrimary.key(), successor().key()), "operator"))
+                    .toCompletableFuture());
+
+            assertRefused(Optional.of(report), RefusalCode.LOCKED);
+            assertRejoins();
+        });
+    }
+}
