@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rewinds of a real former primary, by the policy and by the command. */
+@SuppressWarnings("NullAway.Init") // Each test calls start.
 class RewindIT {
 
     @TempDir

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -117,11 +118,14 @@ public final class RewindBench {
         }
     }
 
-    private SandboxServer primary() {
+    private Optional<SandboxServer> writableServer() {
         return servers.stream()
                 .filter(server -> server.isRunning() && !server.reportsReadOnly())
-                .findFirst()
-                .orElse(null);
+                .findFirst();
+    }
+
+    private SandboxServer primary() {
+        return writableServer().orElseThrow();
     }
 
     private void crashPrimary(FreshNodes nodes, LedgerLoad load, int number) throws IOException, TimeoutException {
@@ -132,7 +136,7 @@ public final class RewindBench {
         Waiting.pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(1_000, 2_000)));
         victim.kill();
         load.isBusy = false;
-        Waiting.until("a successor accepts writes", () -> primary() != null);
+        Waiting.until("a successor accepts writes", () -> writableServer().isPresent());
         nodes.awaitRecoveries();
         long earlierExports = exportCount();
 

@@ -207,6 +207,23 @@ class RewindTest {
     }
 
     @Test
+    void aStoppedReplicaIsRewoundIfItsErrantTransactionIsItsLast() {
+        afterFailover("lossless", "rewind", () -> {
+            sim.faults().endOutage("db1");
+            assertRejoins();
+            sim.sleep(Duration.ofSeconds(10));
+            sim.faults().stopReplica("db1");
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().writeErrantTransaction("db1");
+            assertThat(errantWrites()).isNotEmpty();
+
+            operator.rewind("db1", successor().name(), /* confirms= */ true);
+
+            assertRejoins();
+        });
+    }
+
+    @Test
     void whatCannotBeUndoneIsRefusedEvenAfterAReview() {
         afterFailover("lossless", "rewind", () -> {
             oldPrimary.logStatements();
@@ -261,7 +278,8 @@ class RewindTest {
     void aServerWithoutItsGtidsDoesNotSimplyRejoin() {
         afterFailover("lossless", "rewind", () -> {
             restartOldPrimary();
-            sim.faults().onStatement(statement -> statement.text().startsWith("set the GTIDs"), StatementOutcome.FAIL);
+            sim.faults().onStatement(statement -> statement.text().startsWith("RESET"), StatementOutcome.LOSE_REPLY);
+            sim.network().setStatementTimeout(Duration.ofSeconds(5));
             sim.await(
                     "the failure",
                     () -> PendingCopy.inTags(sim.tags("db1"))
@@ -276,7 +294,7 @@ class RewindTest {
                             new Rejoin(oldPrimary.key(), successor().key()), "operator"))
                     .toCompletableFuture());
 
-            assertRefused(Optional.of(report), RefusalCode.LOCKED);
+            assertRefused(Optional.of(report), RefusalCode.WRONG_STATE);
             assertRejoins();
         });
     }

@@ -145,7 +145,7 @@ record Column(int index, String name, String type, Kind kind, int size, String c
     /** The server and the library print a floating-point number differently. */
     private static boolean areEqualScalars(JsonNode first, JsonNode second) {
         boolean hasFraction = first.isFloatingPointNumber() || second.isFloatingPointNumber();
-        return first.isNumber() && second.isNumber() && hasFraction
+        return (first.isNumber() && second.isNumber() && hasFraction)
                 ? first.doubleValue() == second.doubleValue()
                 : first.equals(second);
     }

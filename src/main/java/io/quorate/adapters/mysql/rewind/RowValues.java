@@ -96,9 +96,10 @@ record RowValues(TableDefinition table, RowImage image, Map<Integer, String> tex
                 .filter(column -> {
                     Optional<String> own = text(column);
                     Optional<String> other = others.apply(column);
-                    return own.isPresent() && other.isPresent()
-                            ? !column.areEqual(own.get(), other.get())
-                            : own.isPresent() != other.isPresent();
+                    if (own.isEmpty() || other.isEmpty()) {
+                        return own.isPresent() || other.isPresent();
+                    }
+                    return !column.areEqual(own.get(), other.get());
                 })
                 .toList();
     }

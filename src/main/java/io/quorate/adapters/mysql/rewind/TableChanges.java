@@ -91,9 +91,10 @@ final class TableChanges {
     }
 
     private static boolean areEqual(Optional<RowValues> first, Optional<RowValues> second) {
-        return first.isPresent() && second.isPresent()
-                ? first.get().differencesFrom(second.get()).isEmpty()
-                : first.isPresent() == second.isPresent();
+        if (first.isEmpty() || second.isEmpty()) {
+            return first.isEmpty() && second.isEmpty();
+        }
+        return first.get().differencesFrom(second.get()).isEmpty();
     }
 
     TableMap.Name name() {

@@ -10,13 +10,14 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A column type, and a source of its values as SQL.
  *
  * @param keyPart follows the column's name in an index; null if the type cannot be indexed
  */
-record RandomColumn(String type, String keyPart, Supplier<String> values) {
+record RandomColumn(String type, @Nullable String keyPart, Supplier<String> values) {
 
     private static final List<String> CHARSETS = List.of(
             "utf8mb4",

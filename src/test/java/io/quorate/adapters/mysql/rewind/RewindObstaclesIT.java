@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What a rewind refuses, and how it continues after an interruption, on real servers. */
 @ParameterizedClass
 @MethodSource("io.quorate.adapters.mysql.rewind.RewindPropertyIT#versions")
+@SuppressWarnings("NullAway") // JUnit sets the fields.
 class RewindObstaclesIT {
 
     private static RewoundServer server;

@@ -165,7 +165,7 @@ final class CopyTracker {
     /** Refuses to resume a copy whose record has changed, or to attach a server whose copy is not complete. Blocks. */
     Optional<Refusal> checkResumption() {
         if (!(operation instanceof ResumedCopy resumed)) {
-            return checkNoResetPending();
+            return Optional.empty();
         }
         PendingCopy copy = resumed.copy();
         if (!PendingCopy.inTags(storedTags()).equals(Optional.of(copy))) {
@@ -188,22 +188,6 @@ final class CopyTracker {
         }
         finish(observed);
         return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, observed.describe(server())));
-    }
-
-    /** Such a server may have no GTIDs for the moment. A rejoin would then apply every transaction a second time. */
-    private Optional<Refusal> checkNoResetPending() {
-        boolean keepsData = operation instanceof Provisioning copy
-                ? copy.isRewind()
-                : operation.rejoiningServer().isPresent();
-        return keepsData
-                        && PendingCopy.inTags(storedTags())
-                                .filter(copy -> copy.phase() == Phase.RESETTING)
-                                .isPresent()
-                ? Optional.of(new Refusal(
-                        RefusalCode.LOCKED,
-                        "the leader is finishing the rewind of " + server(),
-                        "wait, and end the server's downtime or maintenance and enable recoveries if necessary"))
-                : Optional.empty();
     }
 
     private Optional<String> objectionToRepeating(PendingCopy copy) {
@@ -259,7 +243,7 @@ final class CopyTracker {
     private static boolean isAnotherServer(PendingCopy copy, Instance server) {
         return copy.request()
                 .permit()
-                .filter(permit -> server.version().hasClonePlugin() && !copy.isRewind()
+                .filter(permit -> (server.version().hasClonePlugin() && !copy.isRewind())
                         ? !permit.isFor(server)
                         : permit.serverId() != server.serverId()
                                 || server.gtid()

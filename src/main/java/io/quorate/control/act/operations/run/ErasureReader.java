@@ -114,7 +114,7 @@ record ErasureReader(
                         facts.source()
                                 .flatMap(source -> source.gtid().executed())
                                 .orElseThrow());
-        return facts.with(new ErasureFacts.Rewind(
+        return facts.with(new ErasureFacts.RewindFacts(
                 reversibility,
                 services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server()),
                 readStartAfterFailure(facts, gateway.binaryLogs())));

@@ -26,6 +26,7 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.move.Compatibility;
+import io.quorate.control.act.operations.plan.provision.InterruptedResetCheck;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
@@ -232,6 +233,10 @@ final class OperationRun {
     }
 
     private PlanningResult plan(Topology probedTopology, OperationScope scope) {
+        Optional<Refusal> withoutGtids = InterruptedResetCheck.check(operation, probedTopology);
+        if (withoutGtids.isPresent()) {
+            return withoutGtids.get();
+        }
         try {
             ownChannel = copyTracker.readOwnChannel(probedTopology, connections);
         } catch (ServerException e) {

@@ -35,7 +35,7 @@ public record ErasureFacts(
         Optional<Failure> failure,
         boolean holdsLostBinlogTail,
         boolean canExport,
-        Optional<Rewind> rewind) {
+        Optional<RewindFacts> rewind) {
 
     /**
      * @param failedServer the server that had this address when the recovery began; empty if that is not recorded
@@ -48,18 +48,18 @@ public record ErasureFacts(
      * @param startAfterFailure the start of the binary log file after the last one that a lossless primary was seen to write. A
      *     probe has that only until the next restart
      */
-    public record Rewind(
+    public record RewindFacts(
             Reversibility reversibility,
             List<InstanceKey> replicasLeftBehind,
             Optional<BinlogStart> startAfterFailure) {}
 
     public Optional<Reversal> reversal() {
-        return rewind.map(Rewind::reversibility)
+        return rewind.map(RewindFacts::reversibility)
                 .filter(Reversal.class::isInstance)
                 .map(Reversal.class::cast);
     }
 
-    public ErasureFacts with(Rewind assessment) {
+    public ErasureFacts with(RewindFacts assessment) {
         return new ErasureFacts(
                 context,
                 server,

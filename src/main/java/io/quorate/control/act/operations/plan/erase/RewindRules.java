@@ -23,7 +23,8 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
         if (!erasure.isRewind()) {
             return Optional.empty();
         }
-        if (planned.rewind().map(ErasureFacts.Rewind::reversibility).orElse(null) instanceof Irreversible obstacle) {
+        if (planned.rewind().map(ErasureFacts.RewindFacts::reversibility).orElse(null)
+                instanceof Irreversible obstacle) {
             return Optional.of(refusal(obstacle));
         }
         Reversal reversal = planned.reversal().orElse(null);

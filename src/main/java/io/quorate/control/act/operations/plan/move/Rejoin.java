@@ -199,7 +199,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             boolean awaitsSource,
             PlanContext planContext) {
         String channel = rejoinChannel.name();
-        List<Step> steps = stepsToStopWrites(pair, rejoinChannel.namesToStop(), isCloned, planContext);
+        List<Step> steps = new ArrayList<>(stepsToStopWrites(pair, rejoinChannel.namesToStop(), isCloned, planContext));
         steps.add(new Step.ReadPositions(server));
         if (awaitsSource) {
             steps.add(new Step.AwaitSourceCatchUp(
@@ -261,7 +261,7 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
         return stages;
     }
 
-    /** Keeps applications, the channels and the primary's scheduled events from writing to the server. The list is mutable. */
+    /** Keeps applications, the channels and the primary's scheduled events from writing to the server. */
     public List<Step> stepsToStopWrites(
             RejoinServers pair, List<String> channels, boolean isCloned, PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
@@ -277,6 +277,16 @@ public record Rejoin(InstanceKey server, InstanceKey below) implements Operation
             steps.add(new SettingStep.SetEventsEnabled(server, events, false));
         }
         return steps;
+    }
+
+    /** The server then leaves its source's record, so that a failover during a copy or a rewind does not depend on it. */
+    public Optional<Step> stepToStopAcknowledging(RejoinServers pair, PlanContext planContext) {
+        return planContext
+                .topology()
+                .sourceOf(server)
+                .flatMap(Acknowledgers::of)
+                .filter(record -> pair.rejoiningServer().semiSync().replicaEnabled())
+                .map(record -> new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
     }
 
     private Optional<GtidSet> ownTransactionsToFetch(RejoinServers pair, PlanContext planContext) {

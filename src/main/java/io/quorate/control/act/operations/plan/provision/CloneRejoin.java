@@ -16,7 +16,6 @@ import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.move.Rejoin.RejoinServers;
 import io.quorate.control.act.operations.plan.move.RejoinChannel;
 import io.quorate.control.act.operations.plan.move.RejoinChecks;
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -182,15 +181,7 @@ record CloneRejoin(Rejoin rejoin) {
                     server, true, /* superReadOnly= */ false, READ_ONLY_TIMEOUT, /* isForced= */ false));
         }
         Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
-        if (pair.rejoiningServer().semiSync().replicaEnabled()
-                && planContext
-                        .topology()
-                        .sourceOf(server)
-                        .flatMap(Acknowledgers::of)
-                        .isPresent()) {
-            // It then leaves its source's record, so that a failover during the copy does not depend on it.
-            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, false));
-        }
+        rejoin.stepToStopAcknowledging(pair, planContext).ifPresent(steps::add);
         steps.add(
                 usesHooks
                         ? new CloneStep.RunCopyHooks(server, donor.key())

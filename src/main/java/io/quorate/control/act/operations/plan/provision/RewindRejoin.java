@@ -23,6 +23,7 @@ import io.quorate.model.rewind.RewindTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Plans a {@link Rejoin} that first undoes the server's errant transactions. The rejoin is checked and planned for the GTID set
@@ -79,18 +80,17 @@ record RewindRejoin(Rejoin rejoin) {
         List<String> channels = pair.rejoiningServer().channels().stream()
                 .map(ReplicationChannel::name)
                 .toList();
+        List<Step> steps = new ArrayList<>(rejoin.stepsToStopWrites(pair, channels, /* isCloned= */ false, context));
+        rejoin.stepToStopAcknowledging(pair, context).ifPresent(steps::add);
+        steps.add(step);
+        Stage rewind =
+                Stage.of("Rewind " + rejoin.server(), new ServerSteps(rejoin.server(), FailurePolicy.ABORT, steps));
         return rejoin.planKeepingData(Checked.of(rewound), context)
                 .fold(
-                        ready -> {
-                            List<Step> steps = rejoin.stepsToStopWrites(pair, channels, /* isCloned= */ false, context);
-                            steps.add(step);
-                            List<Stage> stages = new ArrayList<>();
-                            stages.add(Stage.of(
-                                    "Rewind " + rejoin.server(),
-                                    new ServerSteps(rejoin.server(), FailurePolicy.ABORT, steps)));
-                            stages.addAll(ready.plan().stages());
-                            return new PlanningResult.Ready(new Plan(stages), ready.prediction());
-                        },
+                        ready -> new PlanningResult.Ready(
+                                new Plan(Stream.concat(Stream.of(rewind), ready.plan().stages().stream())
+                                        .toList()),
+                                ready.prediction()),
                         refusal -> refusal);
     }
 
