@@ -88,7 +88,7 @@ record PathTemplate(String text) {
                 return;
             }
         }
-        append(path, part, resolver);
+        append(path, part.startsWith("?") && path.indexOf("?") >= 0 ? "&" + part.substring(1) : part, resolver);
     }
 
     private static void append(StringBuilder path, String part, Resolver resolver) {

@@ -181,15 +181,19 @@ class CommandLineTest {
     }
 
     @Test
-    void rejoinClonesOnlyWithTheCloneOption() {
+    void rejoinClonesOrRewindsOnlyWithThatOption() {
         run("rejoin", "db1");
         run("rejoin", "db1", "db2", "--clone");
         run("rejoin", "--clone", "db1", "--dry-run");
+        run("rejoin", "db1", "--rewind");
+        run("rejoin", "db1", "--rewind", "--clone");
         assertThat(node.paths())
                 .containsExactly(
                         "rejoin/db1/3306",
                         "rejoin/db1/3306/db2/3306?clone=true",
-                        "rejoin/db1/3306?clone=true&dryRun=true");
+                        "rejoin/db1/3306?clone=true&dryRun=true",
+                        "rejoin/db1/3306?rewind=true",
+                        "rejoin/db1/3306?clone=true&rewind=true");
     }
 
     @Test

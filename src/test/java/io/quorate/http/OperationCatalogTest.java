@@ -37,8 +37,9 @@ class OperationCatalogTest {
                         .toList();
         assertThat(OperationCatalog.ALL).extracting(OperationKind::name).doesNotHaveDuplicates();
         assertThat(OperationCatalog.ALL)
-                .flatExtracting(kind -> Stream.of(true, false)
-                        .map(flags -> sampleOperation(kind, flags).getClass().getName())
+                .flatExtracting(kind -> Stream.concat(
+                                Stream.of(""), kind.options().stream().map(option -> option.name()))
+                        .map(flag -> sampleOperation(kind, flag).getClass().getName())
                         .distinct()
                         .toList())
                 .containsExactlyInAnyOrderElementsOf(operationClassNames);
@@ -77,7 +78,7 @@ class OperationCatalogTest {
                         }
                         String pathSuffix =
                                 kind.targetRole().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
-                        Operation expected = sampleOperation(kind, /* areFlagsSet= */ false);
+                        Operation expected = sampleOperation(kind, /* flagToSet= */ "");
                         node.operations.requests.clear();
                         node.operations.willReport(new OperationReport.InterruptedRun(expected, "not run"));
                         node.get("/api/" + firstPathSegment(name) + "/db2/3306" + pathSuffix);
@@ -99,12 +100,12 @@ class OperationCatalogTest {
         return path.split("/")[0];
     }
 
-    private static Operation sampleOperation(OperationKind kind, boolean areFlagsSet) {
+    private static Operation sampleOperation(OperationKind kind, String flagToSet) {
         Map<String, String> options = new HashMap<>();
         kind.options()
                 .forEach(option ->
                         options.put(option.name(), SAMPLE_VALUE_BY_OPTION_KIND.getOrDefault(option.kind(), "3")));
-        options.replaceAll((name, value) -> value.equals("true") ? String.valueOf(areFlagsSet) : value);
+        options.replaceAll((name, value) -> value.equals("true") ? String.valueOf(name.equals(flagToSet)) : value);
         return kind.createOperation(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

@@ -254,7 +254,7 @@ class SetupCommandsTest {
         succeed("init 10.0.0.1=ams --extra-name quorate.example.com");
         Path model = folder.configuration("10.0.0.1");
         Files.writeString(
-                model, Files.readString(model).replace("\"attach\"", "\"attach\", // mine\n\"RaftJoin\": [],"));
+                model, Files.readString(model).replace("\"rewind\"", "\"rewind\", // mine\n\"RaftJoin\": [],"));
 
         succeed("init --add node2.example.com=fra");
 
