@@ -2,12 +2,16 @@ package io.quorate.http.web;
 
 import static io.quorate.http.web.WebUser.cardSelector;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.app.LocalNode;
+import io.quorate.demo.sandbox.SandboxException;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the less common actions of the server menu in Chromium, against real MySQL servers. */
 @Tag("long")
@@ -28,6 +33,9 @@ class TopologyActionsIT {
 
     @AutoClose
     private LocalNode node;
+
+    @TempDir
+    Path exports;
 
     private WebUser user;
     private SandboxServer originalPrimary;
@@ -44,11 +52,17 @@ class TopologyActionsIT {
         replica1 = servers.replicas().get(0);
         replica2 = servers.replicas().get(1);
         originalPrimary.execute(
-                "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES ON *.* TO quorate@'%'",
+                "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES, SELECT ON *.* TO quorate@'%'",
                 "GRANT INSERT ON mysql.plugin TO quorate@'%'");
         node = LocalNode.withSeeds(
                 List.of(originalPrimary.key()),
-                Map.of("InstancePollSeconds", 1, "DetectClusterAliasQuery", "SELECT 'shop'"));
+                Map.of(
+                        "InstancePollSeconds",
+                        1,
+                        "DetectClusterAliasQuery",
+                        "SELECT 'shop'",
+                        "ErrantTransactionsDirectory",
+                        exports.toString()));
         open("cluster/shop");
         user.sees(cardSelector(replica1.key()) + ".ok");
         user.sees(cardSelector(replica2.key()) + ".ok");
@@ -127,6 +141,29 @@ class TopologyActionsIT {
         assertThat(node.operator().read("v2/clusters/" + newPrimary.key()).findValuesAsText("health"))
                 .containsExactly("degraded");
         user.seesNo(cardSelector(newPrimary.key()));
+    }
+
+    @Test
+    void showsTheRowsOfARewindAsText() {
+        originalPrimary.execute("CREATE DATABASE shop", "CREATE TABLE shop.notes (note VARCHAR(20) PRIMARY KEY)");
+        servers.awaitCaughtUp(Duration.ofMinutes(1));
+        killPrimaryAndAwaitFailover(originalPrimary);
+        originalPrimary.start();
+        user.sees(cardSelector(originalPrimary.key()), "read-only");
+        // The fence may still be disconnecting clients.
+        await().ignoreException(SandboxException.class)
+                .untilAsserted(() -> originalPrimary.execute(
+                        "SET GLOBAL super_read_only = 0", "INSERT IGNORE INTO shop.notes VALUES ('<b>errant</b>')"));
+
+        user.chooseMenuCommand(originalPrimary.key(), "rejoin-rewind");
+        user.submit();
+        user.sees("dialog[open]", "note='<b>errant</b>'");
+        user.fill("confirmation", originalPrimary.key().toString());
+        user.submit();
+        user.awaitPhase("done");
+
+        assertThat(originalPrimary.queryOne("SELECT note FROM shop.notes")).isEmpty();
+        assertThat(originalPrimary.replication().isRunning()).isTrue();
     }
 
     private void killPrimaryAndAwaitFailover(SandboxServer primary) {
