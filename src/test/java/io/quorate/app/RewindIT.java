@@ -67,8 +67,8 @@ class RewindIT {
 
     private SandboxServer failOver() {
         oldPrimary.kill();
-        // Replicas whose receivers are stopped confirm no failure.
-        fixture.operator().command("force-master-failover/" + ThreeServerFixture.hostPortPath(oldPrimary));
+        // A stopped replica would neither confirm the failure nor acknowledge the successor's commits.
+        fixture.servers().replicas().parallelStream().forEach(replica -> replica.execute("START REPLICA IO_THREAD"));
         return fixture.server(fixture.awaitRecovery().successor().orElseThrow());
     }
 
