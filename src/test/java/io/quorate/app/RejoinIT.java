@@ -153,6 +153,7 @@ class RejoinIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer formerPrimary = fixture.primary();
+            stopWrites(fixture);
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promotedServer = fixture.assertThatRecovery(recovery).promotedServer();
