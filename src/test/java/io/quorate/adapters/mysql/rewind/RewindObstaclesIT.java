@@ -3,8 +3,6 @@ package io.quorate.adapters.mysql.rewind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -14,10 +12,13 @@ import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversal.TableEffect;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -115,37 +116,67 @@ class RewindObstaclesIT {
         assertRefused(code);
     }
 
-    @Test
-    void refusesPartialJsonAndCompressedTransactionsOfMySql() throws Exception {
-        assumeFalse(server.isMariaDb());
+    /** The cases for the running server's flavour and version. */
+    static List<Named<ThrowingConsumer<RewindObstaclesIT>>> features() {
+        if (server.isMariaDb()) {
+            return List.of(
+                    mariaDbCase(Code.TABLE, "note TEXT) WITH SYSTEM VERSIONING", "log_bin_compress = 0"),
+                    mariaDbCase(Code.TABLE, "note TEXT UNIQUE)", "log_bin_compress = 0"),
+                    mariaDbCase(Code.COLUMN_TYPE, "note TEXT COMPRESSED)", "log_bin_compress = 0"),
+                    mariaDbCase(Code.UNKNOWN_EVENT, "note TEXT)", "log_bin_compress = 1"),
+                    mariaDbCase(Code.SERVER, "note TEXT)", "slave_run_triggers_for_rbr = YES"));
+        }
+        List<Named<ThrowingConsumer<RewindObstaclesIT>>> cases = new ArrayList<>();
+        cases.add(Named.of("a partial JSON update", RewindObstaclesIT::assertPartialJsonRefused));
+        if (server.server.version() >= 80_016) {
+            cases.add(Named.of("a partial revoke", RewindObstaclesIT::assertHiddenSchemaRefused));
+        }
+        if (server.server.version() >= 80_020) {
+            cases.add(Named.of("a compressed transaction", RewindObstaclesIT::assertCompressionRefused));
+        }
+        return cases;
+    }
+
+    @ParameterizedTest
+    @MethodSource("features")
+    void refusesTheFeaturesOfOneFlavour(ThrowingConsumer<RewindObstaclesIT> check) throws Throwable {
+        check.accept(this);
+    }
+
+    private static Named<ThrowingConsumer<RewindObstaclesIT>> mariaDbCase(
+            Code code, String restOfDefinition, String setting) {
+        return Named.of(restOfDefinition + ", " + setting, test -> {
+            test.run("CREATE TABLE special (id INT PRIMARY KEY, " + restOfDefinition);
+            test.common = server.executed();
+            test.run("SET GLOBAL " + setting + "; INSERT INTO special VALUES (1, REPEAT('x', 999))");
+            try {
+                test.assertRefused(code);
+            } finally {
+                test.run("SET GLOBAL log_bin_compress = 0, GLOBAL slave_run_triggers_for_rbr = NO");
+            }
+        });
+    }
+
+    private void assertPartialJsonRefused() throws Exception {
         run("SET binlog_row_value_options = PARTIAL_JSON; UPDATE t SET doc = JSON_SET(doc, '$.b', 2);"
                 + " SET binlog_row_value_options = ''");
         assertRefused(Code.PARTIAL_JSON);
+    }
 
-        assumeTrue(server.server.version() >= 80_020);
-        common = server.executed();
-        run("SET GLOBAL read_only = 0; SET binlog_transaction_compression = 1; UPDATE t SET note = REPEAT('x', 999);"
+    private void assertCompressionRefused() throws Exception {
+        run("SET binlog_transaction_compression = 1; UPDATE t SET note = REPEAT('x', 999);"
                 + " SET binlog_transaction_compression = 0");
         assertRefused(Code.UNKNOWN_EVENT);
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            TABLE | (id INT PRIMARY KEY, note TEXT) WITH SYSTEM VERSIONING | log_bin_compress = 0
-            TABLE | (id INT PRIMARY KEY, note TEXT UNIQUE) | log_bin_compress = 0
-            COLUMN_TYPE | (id INT PRIMARY KEY, note TEXT COMPRESSED) | log_bin_compress = 0
-            UNKNOWN_EVENT | (id INT PRIMARY KEY, note TEXT) | log_bin_compress = 1
-            SERVER | (id INT PRIMARY KEY, note TEXT) | slave_run_triggers_for_rbr = YES
-            """)
-    void refusesTheSpecialitiesOfMariaDb(Code code, String definition, String setting) throws Exception {
-        assumeTrue(server.isMariaDb());
-        run("CREATE TABLE special " + definition);
-        common = server.executed();
-        run("SET GLOBAL " + setting + "; INSERT INTO special VALUES (1, REPEAT('x', 999))");
+    private void assertHiddenSchemaRefused() throws Exception {
+        run("INSERT INTO plain VALUES (3, 3); SET GLOBAL partial_revokes = 1");
+        changeGrants("REVOKE SELECT ON other.* FROM");
         try {
-            assertRefused(code);
+            assertRefused(Code.PRIVILEGE);
         } finally {
-            run("SET GLOBAL log_bin_compress = 0, GLOBAL slave_run_triggers_for_rbr = NO");
+            changeGrants("GRANT SELECT ON other.* TO");
+            run("SET GLOBAL partial_revokes = 0");
         }
     }
 
@@ -185,19 +216,6 @@ class RewindObstaclesIT {
             assertRefused(Code.PRIVILEGE);
         } finally {
             changeGrants("GRANT SELECT ON *.* TO");
-        }
-    }
-
-    @Test
-    void refusesIfASchemaIsHiddenFromTheAccount() throws Exception {
-        assumeTrue(!server.isMariaDb() && server.server.version() >= 80_016);
-        run("INSERT INTO plain VALUES (3, 3); SET GLOBAL partial_revokes = 1");
-        changeGrants("REVOKE SELECT ON other.* FROM");
-        try {
-            assertRefused(Code.PRIVILEGE);
-        } finally {
-            changeGrants("GRANT SELECT ON other.* TO");
-            run("SET GLOBAL partial_revokes = 0");
         }
     }
 
