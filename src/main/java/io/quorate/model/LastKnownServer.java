@@ -191,7 +191,8 @@ public record LastKnownServer(
                     replicaEnabled,
                     false,
                     priority,
-                    isLossless);
+                    isLossless,
+                    0);
         }
     }
 

@@ -92,7 +92,8 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                         current.replicaEnabled(),
                         current.replicaActive(),
                         current.priority(),
-                        requiredSettings.isLossless())))
+                        requiredSettings.isLossless(),
+                        current.stopCount())))
                 .orElse(server);
     }
 

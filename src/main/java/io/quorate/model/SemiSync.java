@@ -22,6 +22,8 @@ import java.time.Duration;
  * @param priority the result of {@code DetectSemiSyncEnforcedQuery}; 0 means asynchronous
  * @param isLossless whether the wait point is {@code AFTER_SYNC}, so that a commit stays invisible until a replica
  *     acknowledges it
+ * @param stopCount how often the source side has been disabled or has fallen back since the server's start
+ *     ({@code Rpl_semi_sync_source_no_times})
  */
 public record SemiSync(
         boolean isAvailable,
@@ -35,10 +37,11 @@ public record SemiSync(
         boolean replicaEnabled,
         boolean replicaActive,
         int priority,
-        boolean isLossless) {
+        boolean isLossless,
+        long stopCount) {
 
     public static final SemiSync NONE =
-            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false);
+            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false, 0);
 
     /** Whether semi-sync is active and fewer replicas are connected than a commit needs. */
     public boolean hasTooFewReplicas() {
@@ -73,7 +76,8 @@ public record SemiSync(
                 replicaEnabled,
                 replicaActive,
                 priority,
-                isLossless);
+                isLossless,
+                stopCount);
     }
 
     public SemiSync withSourceClients(int count) {
@@ -89,6 +93,7 @@ public record SemiSync(
                 replicaEnabled,
                 replicaActive,
                 priority,
-                isLossless);
+                isLossless,
+                stopCount);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.app.cluster.SmallDisk;
@@ -20,6 +21,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FenceSemiSyncIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;
+
+    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
 
     /** MariaDB ends the semi-sync wait of a whole commit group when one of its sessions is killed. */
     @Test
@@ -119,12 +123,40 @@ class FenceSemiSyncIT {
         }
     }
 
-    private static void fence(ServerWriter first, ServerWriter second, Duration limit) throws ServerException {
+    @ParameterizedTest
+    @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
+    void aFenceAccountsOnlyForItsOwnStopOfSemiSync(ServerDistribution distribution) throws ServerException {
+        try (SandboxServer primary = TestServers.sandbox(distribution)
+                        .start(ServerSpec.of(distribution).with(LosslessSemiSync.options(distribution)));
+                ConcurrentWriters writers = new ConcurrentWriters(primary);
+                ServerWriter first = MySqlFixture.operationsGateway(primary.key());
+                ServerWriter second = MySqlFixture.operationsGateway(primary.key())) {
+            LosslessSemiSync.setSourceEnabled(primary, true);
+            LosslessSemiSync.setSourceEnabled(primary, false);
+            LosslessSemiSync.setSourceEnabled(primary, true);
+            assertThat(first.readSemiSyncStopCount()).isEqualTo(1);
+            awaitThat("a commit waits")
+                    .until(() -> primary.queryOne(
+                                    "SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync%'")
+                            .isPresent());
+
+            fence(first, second, Duration.ofSeconds(30));
+
+            assertThat(suspensions.addedTo(primary.key(), 1, Instant.EPOCH))
+                    .isEqualTo(first.probe().semiSync().stopCount());
+            assertThat(suspensions.addedTo(primary.key(), 0, Instant.EPOCH)).isZero();
+            first.clients().disconnect();
+            awaitThat("every client has its reply").until(writers::haveAllFailed);
+        }
+    }
+
+    private void fence(ServerWriter first, ServerWriter second, Duration limit) throws ServerException {
         ForcedReadOnly.set(
                 first,
                 second,
                 /* superReadOnly= */ true,
                 limit,
+                suspensions,
                 new ThreadTasks(task -> new Thread(task).start(), InstantSource.system()));
     }
 }

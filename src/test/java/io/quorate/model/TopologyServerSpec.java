@@ -381,7 +381,8 @@ final class TopologyServerSpec {
                 semiSyncReplica,
                 semiSyncReplica,
                 semiSyncPriority,
-                isSemiSyncAvailable && waitsAfterSync);
+                isSemiSyncAvailable && waitsAfterSync,
+                0);
     }
 
     private boolean isSecondary() {

@@ -58,6 +58,11 @@ class RewindTest {
 
     /** The script starts once db1 has failed with commits that no replica has. */
     private void afterFailover(String durability, String onReturn, Runnable beforeFailure, Runnable script) {
+        afterFailover(durability, onReturn, beforeFailure, () -> sim.faults().kill("db1"), script);
+    }
+
+    private void afterFailover(
+            String durability, String onReturn, Runnable beforeFailure, Runnable failure, Runnable script) {
         Simulation.run(simulation -> {
             sim = simulation;
             sim.setFlavor(flavor);
@@ -77,7 +82,7 @@ class RewindTest {
             beforeFailure.run();
             List.of("db2", "db3", "db4").forEach(host -> sim.faults().delayReceiver(host, Duration.ofMillis(600)));
             sim.sleep(Duration.ofMillis(500));
-            sim.faults().kill("db1");
+            failure.run();
             sim.awaitRecovery();
             script.run();
         });
@@ -191,6 +196,73 @@ class RewindTest {
             sim.faults().writeErrantTransaction("db1");
 
             assertStaysAsItIs();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRotationAfterTheLastProbeKeepsTheProof(boolean restarts) {
+        Runnable rotateAndFail = () -> {
+            sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
+            oldPrimary.rotateBinlog();
+            sim.sleep(Duration.ofMillis(300));
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+        };
+        afterFailover("lossless", "rewind", () -> {}, rotateAndFail, () -> {
+            if (restarts) {
+                sim.faults().kill("db1");
+                restartOldPrimary();
+            }
+            sim.nodeNames().forEach(node -> sim.network().heal(node, "db1"));
+            sim.faults().endOutage("db1");
+
+            assertRejoins();
+        });
+    }
+
+    private void afterIsolation(Runnable script) {
+        afterFailover(
+                "lossless", "rewind", () -> {}, () -> sim.faults().beginOutage("db1", Faults.Outage.ISOLATE), script);
+    }
+
+    @Test
+    void aPrimaryThatWasCutOffIsRewoundAlthoughItsFenceSuspendsSemiSync() {
+        afterIsolation(() -> {
+            sim.faults().endOutage("db1");
+
+            assertRejoins();
+        });
+    }
+
+    private enum Sequel {
+        ENABLED_AGAIN,
+        ENABLED_AGAIN_AND_RESTARTED_AFTER_THE_FENCE,
+        LOG_ROTATED
+    }
+
+    @ParameterizedTest
+    @EnumSource(Sequel.class)
+    void commitsThatAnOperatorHasReleasedAreNotUndone(Sequel sequel) {
+        afterIsolation(() -> {
+            oldPrimary.disableSemiSyncSource();
+            if (sequel == Sequel.LOG_ROTATED) {
+                oldPrimary.setReadOnly(true);
+                oldPrimary.rotateBinlog();
+            } else {
+                oldPrimary.enableSemiSyncSource();
+            }
+            sim.sleep(Duration.ofSeconds(1));
+            sim.faults().endOutage("db1");
+            sim.sleep(Duration.ofSeconds(30));
+            if (sequel == Sequel.ENABLED_AGAIN_AND_RESTARTED_AFTER_THE_FENCE) {
+                sim.faults().kill("db1");
+                restartOldPrimary();
+            }
+
+            assertThat(errantWrites()).isNotEmpty();
+            assertStaysAsItIs();
+            assertRefused(
+                    operator.rewind("db1", successor().name(), /* confirms= */ false), RefusalCode.ERRANT_TRANSACTIONS);
         });
     }
 

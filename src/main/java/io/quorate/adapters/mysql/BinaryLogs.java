@@ -1,11 +1,14 @@
 package io.quorate.adapters.mysql;
 
+import io.quorate.adapters.mysql.binlog.BinlogCopy;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
@@ -37,6 +40,25 @@ public interface BinaryLogs {
      * @param from the start of an event; position 4 for the first event
      */
     void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException;
+
+    /**
+     * For MariaDB: like {@link #replay}, but the server skips the transactions up to the position. From 11.4 on, it has an index
+     * for that.
+     *
+     * @param position needs a GTID for each domain of the binary log
+     * @throws ServerException error 1236 if the server does not find the position
+     */
+    void replayAfter(MariaDbGtidSet position, Predicate<RawEvent> reader) throws ServerException;
+
+    /** Whether a start of the server, and not a rotation, has begun the file. Needs the privilege of {@link #replay}. */
+    default boolean isBegunByStart(String file) throws ServerException {
+        AtomicBoolean marksStart = new AtomicBoolean();
+        replay(BinlogCoordinates.binary(file, BinlogCopy.FIRST_EVENT_POSITION), event -> {
+            marksStart.set(event.isFormatDescription() && event.marksServerStart());
+            return !event.isFormatDescription();
+        });
+        return marksStart.get();
+    }
 
     /**
      * The GTIDs that had been executed when the file was created, from its header events. On MariaDB, the last

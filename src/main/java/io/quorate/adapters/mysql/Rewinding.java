@@ -1,6 +1,7 @@
 package io.quorate.adapters.mysql;
 
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
@@ -19,8 +20,10 @@ public interface Rewinding {
      *
      * @param executed the server's GTID set
      * @param elsewhere the GTID set of its future source, which lacks at least one of those transactions
+     * @param hint a position shortly before the first errant transaction, which spares the rest of its file. A wrong one only
+     *     costs time
      */
-    Reversibility assess(GtidSet executed, GtidSet elsewhere) throws ServerException;
+    Reversibility assess(GtidSet executed, GtidSet elsewhere, Optional<BinlogCoordinates> hint) throws ServerException;
 
     /** The part that a {@link ServerWriter} adds. */
     interface Writer extends Rewinding {

@@ -71,6 +71,11 @@ public final class ScopedGateways implements ServerGateways {
         return delegate.isHostNameUnresolved(key);
     }
 
+    @Override
+    public SemiSyncSuspensions semiSyncSuspensions() {
+        return delegate.semiSyncSuspensions();
+    }
+
     private <G extends ServerGateway> G scoped(Class<G> type, InstanceKey key, G gateway) {
         return cluster.member(key)
                 .filter(ScopedGateways::isMultiSource)

@@ -59,6 +59,9 @@ public interface ServerGateways {
      */
     default void rereadVariableNames(InstanceKey key) {}
 
+    /** The same object for all gateways of a node. */
+    SemiSyncSuspensions semiSyncSuspensions();
+
     /** Whether the latest lookup of the server's name failed, so that its last known address is in use. */
     default boolean isHostNameUnresolved(InstanceKey key) {
         return false;

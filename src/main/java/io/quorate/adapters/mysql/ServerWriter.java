@@ -106,6 +106,11 @@ public interface ServerWriter extends ServerGateway {
         return probe().semiSync().sourceEnabled();
     }
 
+    /** See {@link io.quorate.model.SemiSync#stopCount}. An implementation may answer while hung commits block a probe. */
+    default long readSemiSyncStopCount() throws ServerException {
+        return probe().semiSync().stopCount();
+    }
+
     /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */
     void setSemiSyncReplica(boolean enabled) throws ServerException;
 

@@ -209,7 +209,11 @@ public final class ControlPlane {
                 log,
                 dependencies.readModel(),
                 dependencies.services().tasks());
-        IncompleteDataTags.start(scheduler, dependencies.readModel(), log);
+        IncompleteDataTags.start(
+                scheduler,
+                dependencies.readModel(),
+                log,
+                dependencies.services().gateways().semiSyncSuspensions());
     }
 
     /** Lets this node run jobs while it is the leader, unless {@code ObserveOnly} is set. Call once. */

@@ -3,6 +3,7 @@ package io.quorate.health.findings;
 import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
+import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
@@ -10,6 +11,7 @@ import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.LosslessEnd;
 import java.util.List;
+import java.util.Optional;
 
 /** The findings for a returned primary whose errant transactions were provably still waiting for a replica when it failed. */
 final class UnacknowledgedTransactions {
@@ -27,8 +29,8 @@ final class UnacknowledgedTransactions {
                 || facts.topology()
                         .primary()
                         .flatMap(Member::instance)
-                        .filter(primary -> LosslessEnd.provesUnacknowledged(
-                                member, errant, primary, returned.gtid().binlogStart()))
+                        .filter(primary ->
+                                LosslessEnd.provesUnacknowledged(member, errant, primary, firstStart(member, returned)))
                         .isEmpty()) {
             return List.of();
         }
@@ -51,5 +53,11 @@ final class UnacknowledgedTransactions {
                         member,
                         "The failover of " + member.key() + " has lost no acknowledged commit",
                         rebuild));
+    }
+
+    /** A probe does not show whether a start or a rotation has begun an earlier file. */
+    private static Optional<BinlogStart> firstStart(Member member, Instance returned) {
+        return LosslessEnd.of(member)
+                .flatMap(end -> returned.gtid().binlogStart().filter(start -> end.isFollowedBy(start.file())));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.health.readiness;
 
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.base.concurrent.Scheduler;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
  * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
  * be missing. It stays after the filter is removed or the replica is moved, until an operator removes it.
  * {@link GapTags} tags replicas that have skipped transactions, and {@link DataErrorTags} those that fail to apply one.
- * The same check runs {@link ReusedGtidTags} and {@link ProxyTags}.
+ * The same check runs {@link ReusedGtidTags}, {@link LosslessEndTags} and {@link ProxyTags}.
  */
 public final class IncompleteDataTags {
 
@@ -26,14 +27,16 @@ public final class IncompleteDataTags {
     private IncompleteDataTags() {}
 
     /**
-     * Starts the periodic check, which does nothing while this node is not the leader. If a tag cannot be
+     * Starts the periodic check, in which a follower only records its own fences. If a tag cannot be
      * committed, it is proposed again after the server's next probe.
      */
-    public static void start(Scheduler scheduler, ReadModel readModel, ReplicatedLog log) {
+    public static void start(
+            Scheduler scheduler, ReadModel readModel, ReplicatedLog log, SemiSyncSuspensions suspensions) {
         GapTags gapTags = new GapTags();
         ProxyTags proxyTags = new ProxyTags();
         NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
+            LosslessEndTags.recordSuspensions(readModel.view(), suspensions).forEach(log::propose);
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())
@@ -45,6 +48,7 @@ public final class IncompleteDataTags {
                         .forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
+                LosslessEndTags.deleteRefuted(readModel.view()).forEach(log::propose);
                 proxyTags
                         .changes(readModel.view().clusters(), readModel.proxies())
                         .forEach(log::propose);

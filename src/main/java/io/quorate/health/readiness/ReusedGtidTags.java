@@ -64,9 +64,6 @@ final class ReusedGtidTags {
                                 && !isBeingRewound(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
-                fleet.member(status.key())
-                        .filter(member -> hasGivenUpSemiSync(member, status))
-                        .ifPresent(member -> changes.add(new MetadataChange.DeleteTag(member.key(), LosslessEnd.TAG)));
                 divergedReplicas(status.key(), fleet).forEach(replica -> changes.add(putDivergedTag(replica)));
             }
         }
@@ -106,19 +103,6 @@ final class ReusedGtidTags {
         return PendingCopy.inTags(server.annotations().tags())
                 .filter(copy -> copy.isRewind() && copy.phase() != PendingCopy.Phase.FAILED)
                 .isPresent();
-    }
-
-    /** The fence itself suspends semi-sync for a moment, so only a later probe counts. */
-    private static boolean hasGivenUpSemiSync(Member formerPrimary, ServerStatus status) {
-        return status.state() == ServerStatus.State.FENCED
-                && formerPrimary
-                        .observation()
-                        .lastSeen()
-                        .filter(status.since()::isBefore)
-                        .isPresent()
-                && LosslessEnd.of(formerPrimary)
-                        .flatMap(end -> formerPrimary.instance().filter(end::isRefutedBy))
-                        .isPresent();
     }
 
     private static boolean isBeingReplaced(InstanceKey server, RecoveryHistory history) {

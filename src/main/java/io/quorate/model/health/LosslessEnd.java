@@ -5,9 +5,16 @@ import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.ReservedTags;
+import io.quorate.model.Restarts;
+import io.quorate.model.TagFields;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,42 +22,72 @@ import java.util.Optional;
  * failover that loses nothing then shows that no client saw its remaining transactions succeed.
  *
  * @param binlogFile the last file that the primary was seen to write
+ * @param probedAt when its last successful probe began
+ * @param semiSyncStops its {@link io.quorate.model.SemiSync#stopCount} at that probe, plus the later stops by fences
+ * @param replicatedUpTo how far a replica had applied its binary log. Errant transactions can only follow that position
  * @param successorsGtids what the successor had at its promotion; empty until the failover has shown that these include
  *     every acknowledged commit
  */
-public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) {
+public record LosslessEnd(
+        String binlogFile,
+        Instant probedAt,
+        long semiSyncStops,
+        Optional<BinlogCoordinates> replicatedUpTo,
+        Optional<GtidSet> successorsGtids) {
 
     public static final String TAG = ReservedTags.LOSSLESS_UNTIL;
 
-    private static final String SEPARATOR = ";";
-
     public static Optional<LosslessEnd> of(Member formerPrimary) {
-        return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).map(LosslessEnd::parse);
+        return Optional.ofNullable(formerPrimary.annotations().tags().get(TAG)).flatMap(LosslessEnd::parse);
     }
 
-    public static LosslessEnd parse(String tag) {
-        String[] parts = tag.split(SEPARATOR, 2);
-        return new LosslessEnd(parts[0], parts.length < 2 ? Optional.empty() : GtidSet.tryParse(parts[1]));
+    /** Empty for a value that {@link #toTag} did not write. */
+    public static Optional<LosslessEnd> parse(String tag) {
+        Map<String, String> fields = TagFields.parse(tag);
+        try {
+            return Optional.of(new LosslessEnd(
+                    fields.getOrDefault("file", ""),
+                    Instant.parse(fields.getOrDefault("probed", "")),
+                    Long.parseLong(fields.getOrDefault("stops", "")),
+                    Optional.ofNullable(fields.get("replicatedFile"))
+                            .map(file -> BinlogCoordinates.binary(
+                                    file, Long.parseLong(fields.getOrDefault("replicatedPosition", "")))),
+                    Optional.ofNullable(fields.get("gtids")).flatMap(GtidSet::tryParse)));
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return Optional.empty();
+        }
     }
 
+    /** The value of the tag. It is stored, so fields may be added but not changed. */
     public String toTag() {
-        return binlogFile
-                + successorsGtids.map(gtids -> SEPARATOR + gtids.toLine()).orElse("");
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("file", binlogFile);
+        fields.put("probed", probedAt);
+        fields.put("stops", semiSyncStops);
+        replicatedUpTo.ifPresent(coordinates -> {
+            fields.put("replicatedFile", coordinates.file());
+            fields.put("replicatedPosition", coordinates.position());
+        });
+        successorsGtids.ifPresent(gtids -> fields.put("gtids", gtids.toLine()));
+        return TagFields.format(fields);
+    }
+
+    public LosslessEnd withSemiSyncStops(long count) {
+        return new LosslessEnd(binlogFile, probedAt, count, replicatedUpTo, successorsGtids);
     }
 
     /**
      * Whether no client saw these errant transactions of a returned primary succeed.
      *
      * @param primary the cluster's current primary, or one of its replicas
-     * @param start the start of one of the returned primary's binary log files. Only the one after {@link #binlogFile} is proof
+     * @param firstStart the binary log file that the server began at its first start after the failure, if that is known
      */
     public static boolean provesUnacknowledged(
-            Member formerPrimary, GtidSet errant, Instance primary, Optional<BinlogStart> start) {
+            Member formerPrimary, GtidSet errant, Instance primary, Optional<BinlogStart> firstStart) {
         return !LostTransactions.isTaggedWithReusedGtids(formerPrimary)
                 && of(formerPrimary)
-                        .flatMap(end -> formerPrimary
-                                .instance()
-                                .filter(returned -> end.covers(errant, returned, start) && end.hasNoLossOn(primary)))
+                        .filter(end ->
+                                end.covers(errant, formerPrimary.observation(), firstStart) && end.hasNoLossOn(primary))
                         .isPresent();
     }
 
@@ -63,33 +100,52 @@ public record LosslessEnd(String binlogFile, Optional<GtidSet> successorsGtids) 
     }
 
     /**
-     * Whether commits waited for replicas when the returned server wrote these transactions. Each start begins a new file, so a
-     * later file than the next one leaves room for a time in which the server took writes without semi-sync.
+     * Whether commits waited for replicas when the returned server wrote these transactions. After a restart, it may have taken
+     * writes without semi-sync.
      */
-    private boolean covers(GtidSet transactions, Instance returned, Optional<BinlogStart> fileStart) {
-        return continuesOn(returned)
-                || fileStart
-                        .filter(start -> isFollowedBy(start.file()))
-                        .filter(start -> start.previousGtids().getClass() == transactions.getClass()
-                                && start.previousGtids().contains(transactions))
+    private boolean covers(GtidSet transactions, Observation returned, Optional<BinlogStart> firstStart) {
+        return hasKeptRunning(returned)
+                ? continuesOn(returned)
+                : firstStart
+                        .map(BinlogStart::previousGtids)
+                        .filter(earlier ->
+                                earlier.getClass() == transactions.getClass() && earlier.contains(transactions))
                         .isPresent();
     }
 
-    /** Whether the server has not restarted since its failure, and its commits still wait for replicas. */
-    public boolean continuesOn(Instance returned) {
-        return isWrittenBy(returned) && SemiSyncVerdict.of(returned).guaranteedCount() > 0;
+    /** Whether the server has not restarted since its failure, and its commits have waited for replicas ever since. */
+    public boolean continuesOn(Observation returned) {
+        return hasKeptRunning(returned) && isSemiSyncOn(returned) && !hasUnexplainedStops(returned);
     }
 
-    /** Whether the server has given up semi-sync without a restart, so that clients may have seen commits succeed. */
-    public boolean isRefutedBy(Instance returned) {
-        return isWrittenBy(returned) && !continuesOn(returned);
+    /** Whether the server is without semi-sync and has not restarted, so that clients may have seen commits succeed. */
+    public boolean isRefutedBy(Observation returned) {
+        return hasKeptRunning(returned) && !isSemiSyncOn(returned);
     }
 
-    private boolean isWrittenBy(Instance server) {
-        return server.binaryLog().coordinates().file().equals(binlogFile);
+    /** Whether semi-sync was off for a while since the failure. The cause may be a fence that is not yet part of this record. */
+    public boolean hasUnexplainedStops(Observation returned) {
+        return hasKeptRunning(returned)
+                && returned.instance()
+                        .filter(server -> server.semiSync().stopCount() != semiSyncStops)
+                        .isPresent();
     }
 
-    /** Whether the server's first start after its failure has begun this file. */
+    private static boolean isSemiSyncOn(Observation returned) {
+        return returned.instance()
+                .filter(server -> SemiSyncVerdict.of(server).guaranteedCount() > 0)
+                .isPresent();
+    }
+
+    /** Each start begins a new file, but so does a rotation. */
+    private boolean hasKeptRunning(Observation returned) {
+        return returned.instance()
+                .filter(server -> server.binaryLog().coordinates().file().equals(binlogFile)
+                        || (returned.lastSeen().isPresent() && !Restarts.mayHaveStartedAfter(returned, probedAt)))
+                .isPresent();
+    }
+
+    /** Whether this is the next file after {@link #binlogFile}, which leaves no room for a second restart. */
     public boolean isFollowedBy(String file) {
         return !file.isEmpty() && fileNumber(file) == fileNumber(binlogFile) + 1;
     }

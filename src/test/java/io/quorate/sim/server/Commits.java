@@ -39,6 +39,7 @@ final class Commits {
     boolean hasSemiSyncPlugins = true;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
+    long semiSyncStops;
     SemiSyncSettings semiSyncSettings = new SemiSyncSettings(Duration.ofSeconds(10), 1, true, true);
 
     Commits(SimServer server, Storage storage) {
@@ -156,6 +157,7 @@ final class Commits {
     private void fallBackToAsync() {
         server.trace("semi-sync falls back to asynchronous replication");
         isSemiSyncActive = false;
+        semiSyncStops++;
         releaseWaitingCommits();
     }
 
@@ -171,6 +173,7 @@ final class Commits {
         if (isEnabled != isSemiSyncEnabled) {
             isSemiSyncEnabled = isEnabled;
             isSemiSyncActive = isEnabled;
+            semiSyncStops += isEnabled ? 0 : 1;
             releaseWaitingCommits();
         }
     }
@@ -294,6 +297,7 @@ final class Commits {
 
     /** Crash recovery commits every transaction that is in the binary log, even if no replica has received it. */
     void crash() {
+        semiSyncStops = 0;
         pendingReadOnlyRequests.clear();
         blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
         blockedWrites.clear();

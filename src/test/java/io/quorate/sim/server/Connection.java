@@ -88,6 +88,11 @@ final class Connection {
         return lastServer;
     }
 
+    /** A read that takes no time and no random number, so that the seeds which tests name keep their meaning. */
+    <T> Optional<T> peek(Function<SimServer, T> query) {
+        return Optional.ofNullable(server()).map(query);
+    }
+
     // Methods that each perform one complete gateway call.
 
     <T> T call(Duration timeout, CallBody<T> body) throws ServerException {

@@ -245,7 +245,8 @@ final class ServerView {
                 server.channel.receiver.isSemiSyncEnabled,
                 server.channel.receiver.isSemiSyncActive,
                 server.semiSyncPriority,
-                commits.semiSyncSettings.isLossless());
+                commits.semiSyncSettings.isLossless(),
+                commits.semiSyncStops);
     }
 
     private ServerSettings settings() {

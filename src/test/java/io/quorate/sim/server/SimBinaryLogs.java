@@ -7,9 +7,11 @@ import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The binary log files of a simulated server. {@link #events} lists only GTID events. */
 record SimBinaryLogs(Connection connection) implements BinaryLogs.Writer {
@@ -37,6 +39,33 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs.Writer {
             int first = binlog.indexAt(from).orElseThrow(() -> server.error(1236, "Could not find first log file"));
             return SimBinlogEvents.dump(server.flavor(), binlog, from.file(), first);
         });
+        send(events, reader);
+    }
+
+    @Override
+    public void replayAfter(MariaDbGtidSet position, Predicate<RawEvent> reader) throws ServerException {
+        TransactionId last = TransactionId.of(position.last(0).orElseThrow());
+        send(
+                connection.read(server -> {
+                    Binlog binlog = server.storage.binlog;
+                    int first = IntStream.range(binlog.firstIndex(), binlog.size())
+                            .filter(index -> {
+                                TransactionId id =
+                                        binlog.get(index).transaction().id();
+                                return id.serverId() == last.serverId() && id.sequence() > last.sequence();
+                            })
+                            .findFirst()
+                            .orElseThrow(() -> server.error(1236, "Could not find GTID state requested by slave"));
+                    return SimBinlogEvents.dump(
+                            server.flavor(),
+                            binlog,
+                            binlog.get(first).endCoordinates().file(),
+                            first);
+                }),
+                reader);
+    }
+
+    private static void send(List<RawEvent> events, Predicate<RawEvent> reader) {
         for (RawEvent event : events) {
             if (!reader.test(event)) {
                 return;

@@ -332,6 +332,11 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
+    public long readSemiSyncStopCount() {
+        return connection.peek(server -> server.commits.semiSyncStops).orElse(0L);
+    }
+
+    @Override
     public void setSemiSyncReplica(boolean enabled) throws ServerException {
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC,

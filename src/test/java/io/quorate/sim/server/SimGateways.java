@@ -3,6 +3,7 @@ package io.quorate.sim.server;
 import io.quorate.adapters.mysql.CanaryConnection;
 import io.quorate.adapters.mysql.IdentityReader;
 import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.WriterSessions;
@@ -34,6 +35,7 @@ public final class SimGateways implements ServerGateways {
     private Supplier<OptionalLong> leaderEpoch = OptionalLong::empty;
     final WriterSessions sessions = new WriterSessions();
     private long lastEpoch = -1;
+    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
 
     SimGateways(SimNetwork network, String node, Tasks tasks) {
         this.network = network;
@@ -61,6 +63,11 @@ public final class SimGateways implements ServerGateways {
     @Override
     public SimGateway forProbing(InstanceKey key) {
         return withTimeout(key, LIMITS.probe());
+    }
+
+    @Override
+    public SemiSyncSuspensions semiSyncSuspensions() {
+        return suspensions;
     }
 
     @Override

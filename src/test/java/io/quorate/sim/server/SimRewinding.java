@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 record SimRewinding(Connection connection) implements Rewinding.Writer {
 
     @Override
-    public Reversibility assess(GtidSet executed, GtidSet elsewhere) throws ServerException {
+    public Reversibility assess(GtidSet executed, GtidSet elsewhere, Optional<BinlogCoordinates> hint)
+            throws ServerException {
         return connection.read(server -> assess(server, executed, elsewhere));
     }
 

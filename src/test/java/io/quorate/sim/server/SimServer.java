@@ -269,6 +269,14 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> commits.setSemiSyncEnabled(false));
     }
 
+    public void rotateBinlog() {
+        network.eventQueue.applyChange(this::flushBinlog);
+    }
+
+    public void enableSemiSyncSource() {
+        network.eventQueue.applyChange(() -> commits.setSemiSyncEnabled(true));
+    }
+
     /** Sets the semi-sync timeout, which is ten seconds by default. Does not enable semi-sync. */
     public void setSemiSyncTimeout(Duration timeout) {
         network.eventQueue.applyChange(() -> {

@@ -2,6 +2,8 @@ package io.quorate.adapters.mysql.binlog;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.rewind.Irreversible.Code;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ public final class BinlogTail implements Predicate<RawEvent> {
     private String file = "";
     private long position;
     private long sizeInBytes;
+    private boolean hasGap;
     private @Nullable RawEvent formatDescription;
     private @Nullable LoggedTransaction current;
     private @Nullable IrreversibleException failure;
@@ -86,6 +90,8 @@ public final class BinlogTail implements Predicate<RawEvent> {
         GtidSet gtid = transaction.gtid();
         if (!UnreplicatedTransactions.of(gtid, elsewhere).isEmpty()) {
             current = transaction;
+            hasGap |=
+                    event.mariaDbGtid().filter(next -> !followsKnownGtid(next)).isPresent();
             if (start.isEmpty()) {
                 // A request for events cannot name a position beyond 4 GB.
                 boolean isAddressable = position <= event.startPosition();
@@ -100,6 +106,14 @@ public final class BinlogTail implements Predicate<RawEvent> {
         } else if (event.type() == EventType.MARIADB_GTID) {
             passed = passed.union(gtid);
         }
+    }
+
+    private boolean followsKnownGtid(MariaDbGtid gtid) {
+        return Stream.of(elsewhere, collected)
+                .anyMatch(known -> known instanceof MariaDbGtidSet state
+                        && state.lastOf(gtid.domain(), gtid.server())
+                                .filter(last -> last.sequence() + 1 == gtid.sequence())
+                                .isPresent());
     }
 
     private void append(LoggedTransaction transaction, RawEvent event) throws IOException, IrreversibleException {
@@ -195,6 +209,14 @@ public final class BinlogTail implements Predicate<RawEvent> {
             throw new IrreversibleException(
                     Code.CHANGED, "its binary log has " + collected.toLine() + " instead of " + errant.toLine());
         }
+    }
+
+    /**
+     * Whether no errant transaction can precede the stream. MariaDB's GTID sets name only the last ones, so the sequence numbers
+     * must show that. Valid after {@link #requireComplete}.
+     */
+    public boolean followsWithoutGap() {
+        return !hasGap;
     }
 
     /** Where a stream must start to include all errant transactions. */

@@ -9,9 +9,11 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SessionRunner;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSyntaxException;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +84,17 @@ final class JdbcBinaryLogs implements BinaryLogs.Writer {
 
     @Override
     public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException {
+        stream(from, "NULL", reader);
+    }
+
+    @Override
+    public void replayAfter(MariaDbGtidSet position, Predicate<RawEvent> reader) throws ServerException {
+        stream(BinlogCoordinates.NONE, SqlText.quote(position.toLine()), reader);
+    }
+
+    /** @param gtidPosition an SQL literal, which takes precedence over the coordinates unless it is {@code NULL} */
+    private void stream(BinlogCoordinates from, String gtidPosition, Predicate<RawEvent> reader)
+            throws ServerException {
         AtomicBoolean hasStarted = new AtomicBoolean();
         calls.call(session -> {
             // A call is repeated if its connection breaks. The reader must not get the same events twice.
@@ -91,7 +104,8 @@ final class JdbcBinaryLogs implements BinaryLogs.Writer {
             // Declares, under the old and the new variable name, that this client handles checksums itself.
             // Without the capability, MariaDB replaces its GTID events with BEGIN statements.
             session.query(
-                    "SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4");
+                    "SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4,"
+                            + " @slave_connect_state = " + gtidPosition);
             session.streamBinlogEvents(from.file(), from.position(), event -> {
                 hasStarted.set(true);
                 return reader.test(event);

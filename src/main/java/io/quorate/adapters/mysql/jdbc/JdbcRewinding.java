@@ -38,28 +38,21 @@ record JdbcRewinding(
         Runnable disconnect)
         implements Rewinding.Writer {
 
+    /** The errant transactions, and the GTIDs of all others. */
+    private record Division(BinlogTail tail, GtidSet retained) {}
+
     @Override
-    public Reversibility assess(GtidSet executed, GtidSet elsewhere) throws ServerException {
+    public Reversibility assess(GtidSet executed, GtidSet elsewhere, Optional<BinlogCoordinates> hint)
+            throws ServerException {
         try {
             ServerVersion version = calls.call(commands::version);
             requireSuitableServer(version);
             List<BinaryLogFile> files = logs.list();
-            int first = files.size();
-            GtidSet previous;
-            do {
-                if (--first < 0) {
-                    throw new IrreversibleException(
-                            Code.NOT_IN_LOG, "the errant transactions are not in its binary logs");
-                }
-                previous = logs.previousGtids(files.get(first).name()).orElse(executed);
-            } while (!UnreplicatedTransactions.of(previous, elsewhere).isEmpty());
-            BinlogTail tail = readTail(
-                    BinlogCoordinates.binary(files.get(first).name(), BinlogCopy.FIRST_EVENT_POSITION),
-                    executed,
-                    elsewhere);
-            GtidSet retained = version.isMariaDb()
-                    ? previous.union(tail.passed()).union(replicatedPart(elsewhere))
-                    : UnreplicatedTransactions.commonPart(executed, elsewhere);
+            Optional<Division> shortcut =
+                    hint.isPresent() ? divideFrom(hint.get(), executed, elsewhere) : Optional.empty();
+            Division division = shortcut.isPresent() ? shortcut.get() : divide(files, executed, elsewhere);
+            BinlogTail tail = division.tail();
+            GtidSet retained = division.retained();
             if (retained.isEmpty()) {
                 throw new IrreversibleException(Code.SERVER, "it has no transaction in common with its source");
             }
@@ -74,6 +67,45 @@ record JdbcRewinding(
             });
         } catch (IrreversibleException e) {
             return e.obstacle();
+        }
+    }
+
+    /** Reads from the start of the file that has the first errant transaction. */
+    private Division divide(List<BinaryLogFile> files, GtidSet executed, GtidSet elsewhere)
+            throws ServerException, IrreversibleException {
+        int first = files.size();
+        GtidSet previous;
+        do {
+            if (--first < 0) {
+                throw new IrreversibleException(Code.NOT_IN_LOG, "the errant transactions are not in its binary logs");
+            }
+            previous = logs.previousGtids(files.get(first).name()).orElse(executed);
+        } while (!UnreplicatedTransactions.of(previous, elsewhere).isEmpty());
+        BinlogTail tail = readTail(
+                BinlogCoordinates.binary(files.get(first).name(), BinlogCopy.FIRST_EVENT_POSITION),
+                executed,
+                elsewhere);
+        return new Division(
+                tail,
+                executed instanceof MariaDbGtidSet
+                        ? previous.union(tail.passed()).union(replicatedPart(elsewhere))
+                        : UnreplicatedTransactions.commonPart(executed, elsewhere));
+    }
+
+    /** Empty unless the events from the position on provably include all errant transactions. */
+    private Optional<Division> divideFrom(BinlogCoordinates position, GtidSet executed, GtidSet elsewhere)
+            throws ServerException {
+        try {
+            return Optional.of(readTail(position, executed, elsewhere))
+                    .filter(BinlogTail::followsWithoutGap)
+                    .map(tail -> new Division(tail, UnreplicatedTransactions.commonPart(executed, elsewhere)));
+        } catch (IrreversibleException e) {
+            return Optional.empty();
+        } catch (ServerException e) {
+            if (e.failure().isUnreachable()) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 

@@ -164,6 +164,15 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
+    public long readSemiSyncStopCount() throws ServerException {
+        return call(
+                callTimeout,
+                session -> session.query("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_%_no_times'").stream()
+                        .mapToLong(row -> row.numberOrZero("value"))
+                        .sum());
+    }
+
+    @Override
     public void setSemiSyncReplica(boolean enabled) throws ServerException {
         call(callTimeout, connection -> {
             commands.setSemiSyncEnabled(connection, ServerProfile::semiSyncReplicaVariable, enabled);

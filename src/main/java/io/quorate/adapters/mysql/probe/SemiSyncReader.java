@@ -41,7 +41,8 @@ final class SemiSyncReader {
                 priority,
                 variables
                         .textOrEmpty("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")
-                        .equals("AFTER_SYNC"));
+                        .equals("AFTER_SYNC"),
+                statusValues.numberOrZero("rpl_semi_sync_source_no_times", "rpl_semi_sync_master_no_times"));
     }
 
     static boolean isSourceEnabled(Row variables) {

@@ -144,7 +144,7 @@ final class FenceAction {
             if (!isRepairStillValid()) {
                 return;
             }
-            ForcedReadOnly.set(gateway, newWriter(), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
+            setReadOnly(gateway);
             disableEvents(gateway, server);
         }
         if (!status.isUnresolved()) {
@@ -160,6 +160,16 @@ final class FenceAction {
                         + " and was set read-only; it stays fenced until you run rejoin or release-fence");
     }
 
+    private void setReadOnly(ServerWriter gateway) throws ServerException {
+        ForcedReadOnly.set(
+                gateway,
+                newWriter(),
+                /* superReadOnly= */ true,
+                READ_ONLY_TIMEOUT,
+                services.gateways().semiSyncSuspensions(),
+                services.tasks());
+    }
+
     /** If this ends between its steps, the server is read-only without the tag, and gets an ordinary fence. */
     private void pauseWrites(Instance server) throws ServerException {
         if (!isRepairStillValid()) {
@@ -167,7 +177,7 @@ final class FenceAction {
         }
         try (LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
                 ServerWriter gateway = lostCalls.watch(newWriter())) {
-            ForcedReadOnly.set(gateway, newWriter(), /* superReadOnly= */ true, READ_ONLY_TIMEOUT, services.tasks());
+            setReadOnly(gateway);
         }
         if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
             services.tasks().sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));

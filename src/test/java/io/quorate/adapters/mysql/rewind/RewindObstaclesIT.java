@@ -7,14 +7,17 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversal.TableEffect;
+import io.quorate.model.rewind.Reversibility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -225,6 +228,39 @@ class RewindObstaclesIT {
                     + "; SET sql_log_bin = 1");
         }
         server.gateway.close();
+    }
+
+    @Test
+    void aHintSparesTheEarlierPartOfTheFile() throws Exception {
+        run("UPDATE t SET note = REPEAT('x', 2000000) WHERE id = 2");
+        common = server.executed();
+        Optional<BinlogCoordinates> hint = server.gateway.readBinlogEnd();
+        run("INSERT INTO plain VALUES (3, 3)");
+        Reversibility expected = server.assess(common);
+        long before = bytesSent();
+
+        assertThat(server.assess(common, hint)).isInstanceOf(Reversal.class).isEqualTo(expected);
+
+        assertThat(bytesSent() - before).isLessThan(1_000_000);
+        assertThat(server.assess(common, Optional.of(BinlogCoordinates.binary("other.000001", 4))))
+                .isEqualTo(expected);
+    }
+
+    private long bytesSent() throws Exception {
+        return Long.parseLong(server.server
+                .queryColumn("SHOW GLOBAL STATUS LIKE 'Bytes_sent'", "Value")
+                .orElseThrow());
+    }
+
+    @Test
+    void onlyAStartMarksItsFile() throws Exception {
+        server.crash();
+        String first = server.gateway.readBinlogEnd().orElseThrow().file();
+        run("FLUSH LOCAL BINARY LOGS");
+        String second = server.gateway.readBinlogEnd().orElseThrow().file();
+
+        assertThat(server.gateway.binaryLogs().isBegunByStart(first)).isTrue();
+        assertThat(server.gateway.binaryLogs().isBegunByStart(second)).isFalse();
     }
 
     @Test

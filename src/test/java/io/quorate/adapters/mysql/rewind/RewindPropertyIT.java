@@ -3,9 +3,11 @@ package io.quorate.adapters.mysql.rewind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Irreversible.Code;
+import io.quorate.model.rewind.Reversibility;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +62,11 @@ class RewindPropertyIT {
         commit(server, schema.initialRows());
         Map<String, List<String>> before = server.checksums();
         GtidSet common = server.executed();
+        BinlogCoordinates commonEnd = server.gateway.readBinlogEnd().orElseThrow();
+        List<BinlogCoordinates> hints = new ArrayList<>(List.of(commonEnd));
         for (int left = random.nextInt(4); left >= 0 || server.executed().equals(common); left--) {
             commit(server, schema.transaction());
+            hints.add(server.gateway.readBinlogEnd().orElseThrow());
             if (left < -3) {
                 server.execute("INSERT INTO audit () VALUES ()");
             } else if (random.nextInt(8) == 0) {
@@ -70,6 +75,14 @@ class RewindPropertyIT {
         }
         Map<String, List<String>> after = server.checksums();
         GtidSet all = server.executed();
+
+        Reversibility expected = server.assess(common);
+        hints.add(BinlogCoordinates.binary(commonEnd.file(), commonEnd.position() + 1));
+        for (BinlogCoordinates hint : hints) {
+            assertThat(server.assess(common, Optional.of(hint)))
+                    .as("with the hint %s", hint)
+                    .isEqualTo(expected);
+        }
 
         Optional<Irreversible> obstacle = server.rewindTo(common);
 

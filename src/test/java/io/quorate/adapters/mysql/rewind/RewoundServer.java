@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
@@ -92,8 +93,12 @@ final class RewoundServer implements AutoCloseable {
     }
 
     Reversibility assess(GtidSet elsewhere) throws SQLException, ServerException {
+        return assess(elsewhere, Optional.empty());
+    }
+
+    Reversibility assess(GtidSet elsewhere, Optional<BinlogCoordinates> hint) throws SQLException, ServerException {
         execute("SET GLOBAL " + (isMariaDb() ? "read_only" : "super_read_only") + " = 1");
-        return gateway.rewinding().assess(executed(), elsewhere);
+        return gateway.rewinding().assess(executed(), elsewhere, hint);
     }
 
     /** Runs all steps of a rewind. Returns its obstacle, if there is one. */

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
@@ -34,6 +35,7 @@ public final class ForcedReadOnly {
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(1);
 
     private final ServerWriter secondConnection;
+    private final SemiSyncSuspensions suspensions;
     private final Tasks tasks;
 
     /**
@@ -48,7 +50,9 @@ public final class ForcedReadOnly {
     /** Incomplete while semi-sync may be disabled. */
     private volatile CompletableFuture<Boolean> releaseEnded = CompletableFuture.completedFuture(true);
 
-    private ForcedReadOnly(ServerWriter secondConnection, Tasks tasks, Deadline deadline) {
+    private ForcedReadOnly(
+            ServerWriter secondConnection, SemiSyncSuspensions suspensions, Tasks tasks, Deadline deadline) {
+        this.suspensions = suspensions;
         this.secondConnection = secondConnection;
         this.tasks = tasks;
         this.deadline = deadline;
@@ -62,9 +66,15 @@ public final class ForcedReadOnly {
      * @param limit how long the statement may wait for locks
      */
     public static void set(
-            ServerWriter connection, ServerWriter secondConnection, boolean superReadOnly, Duration limit, Tasks tasks)
+            ServerWriter connection,
+            ServerWriter secondConnection,
+            boolean superReadOnly,
+            Duration limit,
+            SemiSyncSuspensions suspensions,
+            Tasks tasks)
             throws ServerException {
-        ForcedReadOnly forcedReadOnly = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
+        ForcedReadOnly forcedReadOnly =
+                new ForcedReadOnly(secondConnection, suspensions, tasks, tasks.deadline(limit.dividedBy(2)));
         tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);
         try {
             connection.setReadOnly(true, superReadOnly, limit);
@@ -106,6 +116,7 @@ public final class ForcedReadOnly {
                 } finally {
                     secondConnection.setSemiSyncSource(true);
                 }
+                suspensions.add(secondConnection.key(), secondConnection.readSemiSyncStopCount(), tasks.instant());
             }
         } finally {
             ended.complete(true);

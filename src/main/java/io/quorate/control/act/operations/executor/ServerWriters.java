@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
@@ -44,6 +45,10 @@ public final class ServerWriters implements AutoCloseable {
     /** A separate connection, for statements that only keep clients from writing. The caller closes it. */
     public ServerWriter openFence(InstanceKey key) {
         return lostCalls.watch(gateways.forChanges(key, claim.asFence()));
+    }
+
+    SemiSyncSuspensions semiSyncSuspensions() {
+        return gateways.semiSyncSuspensions();
     }
 
     Optional<String> leaseLoss() {

@@ -333,6 +333,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                         context.writers().openFence(step.key()),
                         step.superReadOnly(),
                         step.timeout(),
+                        context.writers().semiSyncSuspensions(),
                         tasks);
             } else {
                 connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());

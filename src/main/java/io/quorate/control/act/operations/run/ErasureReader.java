@@ -108,23 +108,29 @@ record ErasureReader(
                 .isEmpty()) {
             return facts;
         }
+        Optional<LosslessEnd> end = facts.context().member(erasure.server()).flatMap(LosslessEnd::of);
         Reversibility reversibility = gateway.rewinding()
                 .assess(
                         facts.server().gtid().executed().orElseThrow(),
                         facts.source()
                                 .flatMap(source -> source.gtid().executed())
-                                .orElseThrow());
+                                .orElseThrow(),
+                        end.flatMap(LosslessEnd::replicatedUpTo));
         return facts.with(new ErasureFacts.RewindFacts(
                 reversibility,
                 services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server()),
-                readStartAfterFailure(facts, gateway.binaryLogs())));
+                end.isPresent() ? readFirstStart(end.get(), gateway.binaryLogs()) : Optional.empty()));
     }
 
-    private Optional<BinlogStart> readStartAfterFailure(ErasureFacts facts, BinaryLogs logs) throws ServerException {
-        Optional<LosslessEnd> end = facts.context().member(erasure.server()).flatMap(LosslessEnd::of);
-        for (BinaryLogFile file : logs.list()) {
-            if (end.filter(found -> found.isFollowedBy(file.name())).isPresent()) {
-                return logs.previousGtids(file.name()).map(gtids -> new BinlogStart(file.name(), gtids));
+    /** Empty if a file is missing, because a start may have begun that one. */
+    private static Optional<BinlogStart> readFirstStart(LosslessEnd end, BinaryLogs logs) throws ServerException {
+        List<String> laterFiles = logs.list().stream()
+                .map(BinaryLogFile::name)
+                .dropWhile(file -> !end.isFollowedBy(file))
+                .toList();
+        for (String file : laterFiles) {
+            if (logs.isBegunByStart(file)) {
+                return logs.previousGtids(file).map(gtids -> new BinlogStart(file, gtids));
             }
         }
         return Optional.empty();

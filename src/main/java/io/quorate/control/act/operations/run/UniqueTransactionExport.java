@@ -2,7 +2,6 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
-import io.quorate.adapters.mysql.binlog.BinlogCopy;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.plan.Checked;
@@ -10,7 +9,6 @@ import io.quorate.control.act.operations.plan.erase.DataLossRules;
 import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
@@ -24,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,8 +72,7 @@ record UniqueTransactionExport(
         Instance server = facts.server();
         return facts.context()
                         .member(server.key())
-                        .flatMap(LosslessEnd::of)
-                        .filter(end -> end.continuesOn(server))
+                        .flatMap(member -> LosslessEnd.of(member).filter(end -> end.continuesOn(member.observation())))
                         .isPresent()
                 ? OptionalLong.of(server.serverId())
                 : OptionalLong.empty();
@@ -117,12 +113,7 @@ record UniqueTransactionExport(
         BinaryLogs logs = connections.to(server.key()).binaryLogs();
         List<BinaryLogFile> files = logs.list();
         for (int i = files.size() - 1; i >= 0; i--) {
-            AtomicBoolean marksStart = new AtomicBoolean();
-            logs.replay(BinlogCoordinates.binary(files.get(i).name(), BinlogCopy.FIRST_EVENT_POSITION), event -> {
-                marksStart.set(event.isFormatDescription() && event.marksServerStart());
-                return !event.isFormatDescription();
-            });
-            if (marksStart.get()) {
+            if (logs.isBegunByStart(files.get(i).name())) {
                 return logs.previousGtids(files.get(i).name());
             }
         }

@@ -80,8 +80,9 @@ final class RejoinRules {
                 && server.version().isMariaDb()
                 && SettingRule.syncsEveryCommit(server.settings())
                 && facts.tag(LosslessEnd.TAG)
-                        .filter(tag -> LosslessEnd.parse(tag)
-                                .isFollowedBy(server.binaryLog().coordinates().file()))
+                        .flatMap(LosslessEnd::parse)
+                        .filter(end -> end.isFollowedBy(
+                                server.binaryLog().coordinates().file()))
                         .isPresent();
     }
 
@@ -128,7 +129,7 @@ final class RejoinRules {
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
                 || isAnotherServer(facts, server)
-                || (rejoinMode == RejoinMode.REWIND && awaitsFormerReplicas(facts, server, primary))
+                || (rejoinMode == RejoinMode.REWIND && awaitsProof(facts, observation, primary))
                 || isStillTheSourceOf(facts, status.primary())
                 // A downtime that is older than a takeover was usually begun for it.
                 || (isUnfinishedTakeover
@@ -150,10 +151,19 @@ final class RejoinRules {
                 mayHaveDroppedUnloggedGtids(facts, status)));
     }
 
-    /** The gate would refuse the rewind for good, although those replicas may be about to rejoin. */
-    private static boolean awaitsFormerReplicas(ServerFacts facts, Instance server, Optional<Member> primary) {
-        return !facts.statuses().replicasLeftWith(facts.key()).isEmpty()
-                && primary.filter(member -> hasAllOf(member, server)).isEmpty();
+    /**
+     * The gate would refuse the rewind for good, although the server's former replicas may be about to rejoin, or its fence may
+     * be about to be recorded.
+     */
+    private static boolean awaitsProof(ServerFacts facts, Observation observation, Optional<Member> primary) {
+        boolean awaitsFence = facts.tag(LosslessEnd.TAG)
+                .flatMap(LosslessEnd::parse)
+                .filter(end -> end.successorsGtids().isPresent() && end.hasUnexplainedStops(observation))
+                .isPresent();
+        return (awaitsFence || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
+                && primary.filter(member ->
+                                hasAllOf(member, observation.instance().orElseThrow()))
+                        .isEmpty();
     }
 
     /** Both servers of a takeover can fail before its target has left the old primary. They return as each other's source. */

@@ -73,27 +73,35 @@ public final class PromotionChanges {
     /** For a failover that has shown the successor's transactions to include every acknowledged commit. */
     public List<Change> forProvenFailover(GtidSet held) {
         InstanceKey failed = request.failure().key();
-        return request.topology().member(failed).flatMap(this::lastLosslessFile).stream()
-                .<Change>map(file -> new MetadataChange.PutTag(
-                        failed, LosslessEnd.TAG, new LosslessEnd(file, Optional.of(held)).toTag()))
+        return request.topology().member(failed).flatMap(member -> losslessEnd(member, Optional.of(held))).stream()
+                .<Change>map(end -> new MetadataChange.PutTag(failed, LosslessEnd.TAG, end.toTag()))
                 .toList();
     }
 
     private Optional<Change> recordLosslessEnd(Member failed) {
-        return lastLosslessFile(failed)
-                .<Change>map(file -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, file))
+        return losslessEnd(failed, Optional.empty())
+                .<Change>map(end -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, end.toTag()))
                 .or(() -> LosslessEnd.of(failed)
                         .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
     }
 
-    private Optional<String> lastLosslessFile(Member failed) {
-        return failed.instance()
-                .filter(server -> policy.durability().isLossless()
-                        && Acknowledgers.of(failed)
-                                .filter(Acknowledgers::isGuaranteed)
-                                .isPresent()
-                        && SemiSyncVerdict.of(server).guaranteedCount() > 0)
-                .flatMap(this::lastBinlogFile);
+    private Optional<LosslessEnd> losslessEnd(Member failed, Optional<GtidSet> held) {
+        Instance server = failed.instance().orElse(null);
+        Instant probedAt = failed.observation().lastSeen().orElse(null);
+        if (server == null
+                || probedAt == null
+                || !policy.durability().isLossless()
+                || Acknowledgers.of(failed).filter(Acknowledgers::isGuaranteed).isEmpty()
+                || SemiSyncVerdict.of(server).guaranteedCount() == 0) {
+            return Optional.empty();
+        }
+        Optional<BinlogCoordinates> replicatedUpTo = request.topology().replicasOf(failed.key()).stream()
+                .flatMap(replica -> replica.channel().stream())
+                .map(ReplicationChannel::executedCoordinates)
+                .filter(coordinates -> !coordinates.isEmpty())
+                .max(Comparator.naturalOrder());
+        return lastBinlogFile(server)
+                .map(file -> new LosslessEnd(file, probedAt, server.semiSync().stopCount(), replicatedUpTo, held));
     }
 
     /** Hung commits block the query for the primary's own position. */

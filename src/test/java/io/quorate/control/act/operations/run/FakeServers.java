@@ -9,6 +9,7 @@ import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerLifecycle;
@@ -50,6 +51,7 @@ import java.util.function.BooleanSupplier;
 public final class FakeServers implements ServerGateways {
 
     private final Map<InstanceKey, FakeServer> servers = new TreeMap<>();
+    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
 
     public static FakeServers of(Topology topology) {
         FakeServers fakes = new FakeServers();
@@ -120,6 +122,11 @@ public final class FakeServers implements ServerGateways {
     @Override
     public ServerWriter forChanges(InstanceKey key, WriteClaim claim) {
         return forOperations(key);
+    }
+
+    @Override
+    public SemiSyncSuspensions semiSyncSuspensions() {
+        return suspensions;
     }
 
     @Override

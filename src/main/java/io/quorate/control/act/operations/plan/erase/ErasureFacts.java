@@ -45,8 +45,7 @@ public record ErasureFacts(
 
     /**
      * @param replicasLeftBehind the server's former replicas, which may have received its errant transactions
-     * @param startAfterFailure the start of the binary log file after the last one that a probe found on a lossless primary. A
-     *     probe has that only until the next restart
+     * @param startAfterFailure the binary log file that a lossless primary began at its first start after its failure
      */
     public record RewindFacts(
             Reversibility reversibility,

@@ -2,13 +2,13 @@ package io.quorate.control.act.operations.plan.provision;
 
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.TagFields;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.rewind.RewindTarget;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * The record of a {@link Provisioning}. It is stored as a tag of the server, so that every node can show the progress
@@ -217,12 +216,7 @@ public record PendingCopy(
             channel.options().forEach((name, value) -> fields.put(OPTION_PREFIX + name, value));
             channel.filters().forEach((name, value) -> fields.put(FILTER_PREFIX + name, value));
         });
-        return fields.entrySet().stream()
-                .filter(field ->
-                        !field.getValue().equals("") && !field.getValue().equals(false))
-                .map(field -> field.getKey() + ":"
-                        + field.getValue().toString().replace("%", "%25").replace(";", "%3B"))
-                .collect(Collectors.joining(";"));
+        return TagFields.format(fields);
     }
 
     /** The unfinished or failed copy of the server with these tags. */
@@ -232,15 +226,8 @@ public record PendingCopy(
 
     /** Empty if the text is not a valid record. */
     public static Optional<PendingCopy> parse(String tag) {
-        Map<String, String> fields = new HashMap<>();
-        for (String field : tag.split(";", -1)) {
-            String[] parts = field.split(":", 2);
-            if (parts.length == 2) {
-                fields.put(parts[0], parts[1].replace("%3B", ";").replace("%25", "%"));
-            }
-        }
         try {
-            return Optional.of(fromFields(fields));
+            return Optional.of(fromFields(TagFields.parse(tag)));
         } catch (IllegalArgumentException | DateTimeException e) {
             return Optional.empty();
         }

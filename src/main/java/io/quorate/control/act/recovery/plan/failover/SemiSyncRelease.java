@@ -86,6 +86,7 @@ public final class SemiSyncRelease {
                 semiSync.replicaEnabled(),
                 semiSync.replicaActive(),
                 semiSync.priority(),
-                semiSync.isLossless());
+                semiSync.isLossless(),
+                semiSync.stopCount());
     }
 }

@@ -1,0 +1,59 @@
+package io.quorate.health.readiness;
+
+import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.health.LosslessEnd;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps the {@link LosslessEnd} of a fenced primary true. A restart of that server erases the evidence against it. */
+final class LosslessEndTags {
+
+    /** The time in which another node must have recorded its own fence, as after the isolation of its data center. */
+    private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
+
+    private LosslessEndTags() {}
+
+    /** For every node. Waits for the failover's verdict, which replaces the tag. */
+    static List<MetadataChange> recordSuspensions(FleetView fleet, SemiSyncSuspensions suspensions) {
+        return suspensions.servers().stream()
+                .sorted()
+                .flatMap(server -> fleet.member(server).flatMap(LosslessEnd::of).stream()
+                        .filter(end -> end.successorsGtids().isPresent())
+                        .flatMap(end -> recordSuspensions(server, end, suspensions).stream()))
+                .toList();
+    }
+
+    private static Optional<MetadataChange> recordSuspensions(
+            InstanceKey server, LosslessEnd end, SemiSyncSuspensions suspensions) {
+        return Optional.of(end.withSemiSyncStops(suspensions.addedTo(server, end.semiSyncStops(), end.probedAt())))
+                .filter(updated -> !updated.equals(end))
+                .map(updated -> new MetadataChange.PutTag(server, LosslessEnd.TAG, updated.toTag()));
+    }
+
+    /** For the leader. */
+    static List<MetadataChange> deleteRefuted(FleetView fleet) {
+        return fleet.state().recoveries().serverStatuses().all().stream()
+                .filter(status -> status.state() == ServerStatus.State.FENCED)
+                .flatMap(status -> fleet.member(status.key()).filter(member -> isRefuted(member, status)).stream())
+                .<MetadataChange>map(member -> new MetadataChange.DeleteTag(member.key(), LosslessEnd.TAG))
+                .toList();
+    }
+
+    /** The fence itself suspends semi-sync for a moment, so only a later probe counts. */
+    private static boolean isRefuted(Member server, ServerStatus status) {
+        Instant probedAt = server.observation().lastSeen().orElse(Instant.MIN);
+        return LosslessEnd.of(server)
+                .filter(end -> (probedAt.isAfter(status.since()) && end.isRefutedBy(server.observation()))
+                        || (probedAt.isAfter(status.since().plus(RECORDING_TIME))
+                                && end.successorsGtids().isPresent()
+                                && end.hasUnexplainedStops(server.observation())))
+                .isPresent();
+    }
+}
