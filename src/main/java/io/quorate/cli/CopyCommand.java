@@ -128,10 +128,11 @@ final class CopyCommand {
                 if (!isNew(copy) || (phase.equals("failed") && failure instanceof QuorateException.Refused)) {
                     break;
                 }
-                printOnce("The request has ended, but the leader continues the copy: " + failure.getMessage());
+                printOnce(
+                        "The request has ended, but the leader continues the " + noun() + ": " + failure.getMessage());
                 show(copy);
                 if (phase.equals("failed")) {
-                    throw new CommandFailedException("The copy failed: "
+                    throw new CommandFailedException("The " + noun() + " failed: "
                             + TerminalText.escapeSingleLine(copy.path("error").asText()));
                 }
                 if (phase.equals("done")) {
@@ -140,11 +141,15 @@ final class CopyCommand {
             } while (terminal.pause(POLL_INTERVAL));
         } catch (QuorateException e) {
             if (!printedSummary.isEmpty() || !failure.isCertainlyNotDone()) {
-                throw new CommandFailedException(TerminalText.escapeSingleLine(failure.getMessage()
-                        + "; the copy may still be running, but its state cannot be read: " + e.getMessage()));
+                throw new CommandFailedException(TerminalText.escapeSingleLine(failure.getMessage() + "; the " + noun()
+                        + " may still be running, but its state cannot be read: " + e.getMessage()));
             }
         }
         throw failure;
+    }
+
+    private String noun() {
+        return arguments.isSet(Option.REWIND) ? "rewind" : "copy";
     }
 
     private boolean isNew(JsonNode copy) {

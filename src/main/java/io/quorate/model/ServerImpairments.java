@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param commitStall present if a commit has waited for at least a second, or if writes keep failing
  * @param lockWait present if writers wait for a lock, even while other writes commit
  * @param stalePasswords present if a password is known to be stale
+ * @param lacksRewindPrivileges false also if the grants were not read
  */
 public record ServerImpairments(
         boolean refusesClients,
@@ -34,7 +35,8 @@ public record ServerImpairments(
         List<String> channelsNeverConnected,
         Optional<CommitStall> commitStall,
         Optional<LockWait> lockWait,
-        Optional<StalePasswords> stalePasswords) {
+        Optional<StalePasswords> stalePasswords,
+        boolean lacksRewindPrivileges) {
 
     public static final ServerImpairments NONE = new ServerImpairments(false, "");
 
@@ -45,7 +47,7 @@ public record ServerImpairments(
         queryErrors = queryErrors.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(queryErrors));
     }
 
-    /** Creates a value without stale passwords. */
+    /** Creates a value without stale passwords, and with the privileges of a rewind. */
     public ServerImpairments(
             boolean refusesClients,
             String applierWaitState,
@@ -66,7 +68,8 @@ public record ServerImpairments(
                 channelsNeverConnected,
                 commitStall,
                 lockWait,
-                Optional.empty());
+                Optional.empty(),
+                /* lacksRewindPrivileges= */ false);
     }
 
     /** Creates a value without missing privileges, failed statements or channel problems. */
@@ -104,6 +107,7 @@ public record ServerImpairments(
                 channelsNeverConnected,
                 commitStall,
                 lockWait,
-                stalePasswords);
+                stalePasswords,
+                lacksRewindPrivileges);
     }
 }

@@ -61,6 +61,9 @@ record ClusterFacts(
         /** Whether automatic failover is on, and includes a primary with a full disk. */
         boolean replacesPrimaryThatCannotWrite();
 
+        /** Whether the policy is {@code onReturn=rewind}. */
+        boolean rewindsOnReturn();
+
         /** What happens about the server's current diagnosis; empty if the server has none. */
         Optional<ReadinessForecast> ofFailure(InstanceKey server);
 

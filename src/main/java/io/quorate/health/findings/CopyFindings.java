@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The findings for a server that {@code add-replica} or {@code rebuild} is overwriting, or has failed to overwrite. */
+/** The findings for a server that a copy or a rewind is changing, or has failed to change. */
 final class CopyFindings {
 
     /** A running copy causes or resolves these. A new server is the primary of a cluster of its own. */
@@ -44,8 +44,8 @@ final class CopyFindings {
                     FindingCode.COPY_FAILED,
                     server,
                     copy.describe(key),
-                    Actions.showServer("Read the error in the tag " + PendingCopy.TAG + ", fix its cause, and rebuild"
-                            + " the server."));
+                    Actions.showServer("Read the error in the tag " + PendingCopy.TAG + ", fix its cause, and "
+                            + (copy.isRewind() ? "repeat rejoin --rewind or " : "") + "rebuild the server."));
         } else {
             // Without the operation's lock, the copy may be waiting for an operator to solve the other findings.
             if (server.annotations().isInMaintenanceAt(facts.now())
@@ -60,7 +60,8 @@ final class CopyFindings {
                     FindingCode.COPY_RUNNING,
                     server,
                     copy.describe(key),
-                    Actions.showServer("Wait for the copy. If it makes no progress, check the server and its source."));
+                    Actions.showServer(
+                            "Wait until it ends. If it makes no progress, check the server and its source."));
         }
         findings.add(finding.withSince(Optional.of(copy.request().startedAt())));
     }

@@ -33,6 +33,7 @@ final class FailoverRules {
             }
         }
         missingReplicationAccount(facts).ifPresent(findings::add);
+        RewindFindings.notReady(facts).ifPresent(findings::add);
         // A more urgent finding, or the missing privileges, already explain why a failover would not work.
         boolean isExplained =
                 serverFindings.stream().anyMatch(finding -> finding.severity() == FindingSeverity.CRITICAL)

@@ -331,6 +331,11 @@ public final class LiveFindings implements FindingQueries {
         }
 
         @Override
+        public boolean rewindsOnReturn() {
+            return readiness.rewindsOnReturn(cluster);
+        }
+
+        @Override
         public Optional<ReadinessForecast> ofFailure(InstanceKey server) {
             return readiness.evaluator(view, cluster).flatMap(evaluator -> evaluator.currentFailureOf(server));
         }

@@ -38,7 +38,8 @@ final class UnacknowledgedTransactions {
         FindingAction rebuild = returned.version().hasClonePlugin()
                         || facts.settings().hasCopyHooks().test(hookSet)
                 ? Actions.rebuild(member.key())
-                : Actions.showServer("Restore the server from a backup, or set CopyProcesses and rebuild it.");
+                : Actions.showServer(
+                        "Undo the transactions with rejoin --rewind. If that is refused, restore the server from a backup, or set CopyProcesses and rebuild it.");
         return List.of(
                 facts.finding(
                         FindingCode.ERRANT_TRANSACTIONS,

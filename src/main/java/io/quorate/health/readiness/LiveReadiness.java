@@ -8,6 +8,7 @@ import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.jobs.plan.drill.LastDrill;
 import io.quorate.control.act.operations.executor.PlanPreview;
 import io.quorate.control.act.operations.plan.Preview;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
@@ -157,6 +158,11 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public DurabilityPolicy durability(ClusterView cluster) {
         return rules.apply(cluster).policy().durability();
+    }
+
+    @Override
+    public boolean rewindsOnReturn(ClusterView cluster) {
+        return rules.apply(cluster).policy().lostServers().rejoinMode() == RejoinMode.REWIND;
     }
 
     @Override

@@ -76,7 +76,8 @@ public enum FindingCode {
             WARNING,
             OUTSIDE,
             "An earlier replication error, such as 1032 or 1062, shows that a server's data may differ."),
-    COPY_FAILED(WARNING, OUTSIDE, "An `add-replica` or `rebuild` failed, and the server's data may be incomplete."),
+    COPY_FAILED(
+            WARNING, OUTSIDE, "An `add-replica`, `rebuild` or rewind failed, and the server's data may be incomplete."),
     SERVER_UNREACHABLE(WARNING, OUTSIDE, "A replica does not answer probes."),
     REPLICATION_STOPPED(
             WARNING, QUORATE, "A replication thread is not running. Info while the server is in maintenance."),
@@ -109,7 +110,11 @@ public enum FindingCode {
             INFO, QUORATE, "A takeover or another recovery is running. A warning if a takeover exceeds two minutes."),
     REPAIR_WAITING(
             INFO, OUTSIDE, "`RepairReplication` waits, for example for a backup to end or for the primary to return."),
-    COPY_RUNNING(INFO, QUORATE, "An `add-replica` or `rebuild` is under way. The message shows its progress."),
+    COPY_RUNNING(INFO, QUORATE, "An `add-replica`, `rebuild` or rewind is under way. The message shows its progress."),
+    REWIND_NOT_READY(
+            INFO,
+            OUTSIDE,
+            "The policy is `onReturn=rewind`, but a server lacks a version, setting or privilege for that."),
     STRUCTURE_WARNING(INFO, OUTSIDE, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, OUTSIDE, "The node has no leader or no healthy majority, so no failover is possible."),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.DurabilityPolicy;
@@ -109,5 +110,28 @@ class DurabilityFindingsTest {
                 .filter(finding -> finding.code().equals("durability_degraded"))
                 .map(Finding::severity)
                 .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lossless, REWIND, read-only, false",
+        "lossless, REWIND, format=MIXED, true",
+        "lossless, REWIND, row-image=MINIMAL, true",
+        "lossless, REWIND, no-log-updates, true",
+        "lossless, REWIND, version=5.7.44, true",
+        "lossless, ATTACH, format=MIXED, false",
+        "async, REWIND, format=MIXED, false"
+    })
+    void reportsAServerThatThePolicyCouldNotRewind(
+            String mode, RejoinMode onReturn, String replica, boolean isReported) {
+        TestFleet fleet = new TestFleet();
+        fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
+        fleet.setRejoinMode(onReturn);
+
+        fleet.observe("db1\n+ db2\n+ db3 " + replica);
+
+        assertThat(fleet.ports.findings().report().clusters().get(0).findings().stream()
+                        .anyMatch(finding -> finding.is(FindingCode.REWIND_NOT_READY)))
+                .isEqualTo(isReported);
     }
 }

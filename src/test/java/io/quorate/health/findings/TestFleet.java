@@ -10,6 +10,7 @@ import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorFixtures;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessFixtures;
@@ -116,6 +117,11 @@ public final class TestFleet {
 
     void setDurability(DurabilityPolicy durability) {
         policy = RecoveryPolicyFixtures.withDurability(policy, durability);
+    }
+
+    void setRejoinMode(RejoinMode mode) {
+        policy = RecoveryPolicyFixtures.withLostServers(
+                policy, RecoveryPolicyFixtures.withRejoinMode(policy.lostServers(), mode));
     }
 
     public Instant now() {

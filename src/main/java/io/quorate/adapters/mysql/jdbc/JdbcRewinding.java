@@ -13,7 +13,6 @@ import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SessionRunner;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.Privileges;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
@@ -23,6 +22,7 @@ import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversibility;
+import io.quorate.model.rewind.RewindRequirements;
 import io.quorate.model.rewind.RewindTarget;
 import java.sql.SQLException;
 import java.util.List;
@@ -110,7 +110,7 @@ record JdbcRewinding(
     }
 
     private void requireSuitableServer(ServerVersion version) throws ServerException, IrreversibleException {
-        if (!(version.isMariaDb() ? version.isAtLeast(10, 2, 0) : version.isAtLeast(8, 0, 0))) {
+        if (!RewindRequirements.isSupported(version)) {
             throw new IrreversibleException(
                     Code.SERVER, "a rewind needs MySQL 8.0 or MariaDB 10.2, and the server runs " + version);
         }
@@ -119,10 +119,7 @@ record JdbcRewinding(
         if (grants.stream().anyMatch(grant -> grant.matches("(?s)REVOKE .*\\bSELECT\\b.* ON .*"))) {
             throw new IrreversibleException(Code.PRIVILEGE, "the topology account's SELECT is revoked on a schema");
         }
-        Privileges privileges = new Privileges(grants);
-        List<ServerGrant.Privilege> missing = ServerGrant.of(Set.of(ServerGrant.Feature.REWIND)).stream()
-                .flatMap(grant -> privileges.missing(grant, grant.scope(), version).stream())
-                .toList();
+        List<ServerGrant.Privilege> missing = RewindRequirements.missingPrivileges(grants, version);
         if (!missing.isEmpty()) {
             throw new IrreversibleException(
                     Code.PRIVILEGE,

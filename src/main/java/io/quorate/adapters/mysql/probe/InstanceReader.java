@@ -23,6 +23,7 @@ import io.quorate.model.ServerSettings;
 import io.quorate.model.StalePasswords;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.rewind.RewindRequirements;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class InstanceReader {
     private final PeerNames names;
     private final GtidCache gtidCache = new GtidCache();
     private final SettingsReader settingsReader = new SettingsReader();
-    private final Memo<List<String>> missingPrivileges = new Memo<>();
+    private final Memo<MissingPrivileges> missingPrivileges = new Memo<>();
     private final Memo<ScheduledEvents> events = new Memo<>();
 
     /** @param names resolves the host names that the server reports for other servers */
@@ -106,17 +107,19 @@ public final class InstanceReader {
     private ServerImpairments impairments(
             ProbeRows probe, List<ReplicationChannel> channels, Optional<StalePasswords> stalePasswords) {
         String applierWaitState = probe.firstRow(ProbeQuery.WAITING_APPLIERS).textOrEmpty("state");
+        MissingPrivileges missing = missingPrivileges(probe);
         return new ServerImpairments(
                 probe.refusesClients(),
                 applierWaitState,
                 BlockageReader.heldLock(probe.rows(ProbeQuery.HELD_LOCKS)),
-                missingPrivileges(probe),
+                missing.forFailover(),
                 queryErrors(probe, !channels.isEmpty()),
                 channelsWithoutAccount(probe, channels),
                 channelsNeverConnected(probe),
                 probe.commitStall(),
                 probe.lockWait(),
-                stalePasswords);
+                stalePasswords,
+                missing.isAnyForRewind());
     }
 
     /**
@@ -344,16 +347,23 @@ public final class InstanceReader {
                 .collect(Collectors.joining(" "));
     }
 
+    private record MissingPrivileges(List<String> forFailover, boolean isAnyForRewind) {}
+
     /**
-     * The privileges that the account lacks; also empty if the grants were not read. The grants are parsed only when
+     * The privileges that the account lacks; none if the grants were not read. The grants are parsed only when
      * they change.
      */
-    private List<String> missingPrivileges(ProbeRows probe) {
+    private MissingPrivileges missingPrivileges(ProbeRows probe) {
         List<Row> rows = probe.rows(ProbeQuery.GRANTS);
         return missingPrivileges.get(List.of(rows, probe.version()), () -> {
             List<String> grants =
                     rows.stream().flatMap(row -> row.first().stream()).toList();
-            return grants.isEmpty() ? List.of() : List.copyOf(Privileges.missingPrivileges(grants, probe.version()));
+            return grants.isEmpty()
+                    ? new MissingPrivileges(List.of(), /* isAnyForRewind= */ false)
+                    : new MissingPrivileges(
+                            List.copyOf(Privileges.missingPrivileges(grants, probe.version())),
+                            !RewindRequirements.missingPrivileges(grants, probe.version())
+                                    .isEmpty());
         });
     }
 }

@@ -214,8 +214,11 @@ class RewindObstaclesIT {
     @Test
     void refusesWithoutThePrivilegeToReadRows() throws Exception {
         run("INSERT INTO plain VALUES (3, 3)");
+        assertThat(server.gateway.probe().impairments().lacksRewindPrivileges()).isFalse();
         changeGrants("REVOKE SELECT ON *.* FROM");
         try {
+            assertThat(server.gateway.probe().impairments().lacksRewindPrivileges())
+                    .isTrue();
             assertRefused(Code.PRIVILEGE);
         } finally {
             changeGrants("GRANT SELECT ON *.* TO");

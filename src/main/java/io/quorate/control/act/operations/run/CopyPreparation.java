@@ -189,7 +189,7 @@ record CopyPreparation(
     private Refusal refusal(ServerException e) {
         return new Refusal(
                 e.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,
-                operation.server() + " cannot be prepared for the copy: " + e.getMessage(),
+                operation.server() + " cannot be prepared: " + e.getMessage(),
                 "nothing was deleted; check that server and the privileges of the topology account, then retry");
     }
 }

@@ -99,7 +99,7 @@ final class CopyTracker {
             @Override
             public Optional<String> rejectionReason() {
                 return current.filter(copy -> copy.phase() == Phase.ATTACHING && isSourceLeftBehind())
-                        .map(copy -> source() + " has been replaced during the copy; " + server()
+                        .map(copy -> source() + " has been replaced during the " + copy.noun() + "; " + server()
                                 + " is attached to the new primary in the background");
             }
 
@@ -153,7 +153,8 @@ final class CopyTracker {
         mayHaveChangedData = storedTags().containsKey(PendingCopy.TAG);
         Optional<String> failure = ownership.rejectionReason().or(() -> await(put(PendingCopy.TAG, copy)));
         if (failure.isPresent()) {
-            return Optional.of(Refusal.of(RefusalCode.NOT_LEADER, "the copy cannot be recorded: " + failure.get()));
+            return Optional.of(
+                    Refusal.of(RefusalCode.NOT_LEADER, "the " + copy.noun() + " cannot be recorded: " + failure.get()));
         }
         current = Optional.of(copy);
         if (copy.phase() == Phase.CLONING) {
@@ -169,7 +170,8 @@ final class CopyTracker {
         }
         PendingCopy copy = resumed.copy();
         if (!PendingCopy.inTags(storedTags()).equals(Optional.of(copy))) {
-            return Optional.of(Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "the state of the copy has just changed"));
+            return Optional.of(
+                    Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "the state of the " + copy.noun() + " has just changed"));
         }
         mayHaveChangedData = true;
         current = Optional.of(copy);
@@ -192,15 +194,16 @@ final class CopyTracker {
 
     private Optional<String> objectionToRepeating(PendingCopy copy) {
         if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
-            return Optional.of("the copy was interrupted or failed " + copy.attempt() + " times");
+            return Optional.of("the " + copy.noun() + " was interrupted or failed " + copy.attempt() + " times");
         }
         Optional<String> denial =
                 services.rights().denialOnClusterOf(copy.request().principal(), source());
         if (denial.isPresent()) {
-            return Optional.of("the copy is not started again, because " + denial.get());
+            return Optional.of("the " + copy.noun() + " is not started again, because " + denial.get());
         }
         return services.tasks().instant().isAfter(copy.request().startedAt().plus(CONFIRMATION_PERIOD))
-                ? Optional.of("the copy was requested more than " + CONFIRMATION_PERIOD.toDays() + " days ago")
+                ? Optional.of(
+                        "the " + copy.noun() + " was requested more than " + CONFIRMATION_PERIOD.toDays() + " days ago")
                 : Optional.empty();
     }
 

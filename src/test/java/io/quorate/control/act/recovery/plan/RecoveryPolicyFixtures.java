@@ -29,7 +29,8 @@ public final class RecoveryPolicyFixtures {
                 newLostServers,
                 base.compatibility(),
                 base.otherFailures(),
-                base.failsOnHookFailure());
+                base.failsOnHookFailure(),
+                base.durability());
     }
 
     public static RecoveryPolicy withOtherFailuresPolicy(

@@ -173,6 +173,11 @@ public record PendingCopy(
         };
     }
 
+    /** "copy" or "rewind". */
+    public String noun() {
+        return isRewind() ? "rewind" : "copy";
+    }
+
     /** Names this copy or rewind at the start of a sentence. */
     public String subject(InstanceKey server) {
         return (isRewind() ? "The rewind of " : "The copy to ") + server;

@@ -56,7 +56,10 @@ record RewindRejoin(Rejoin rejoin) {
             }
             return permit.isFor(server)
                     ? planWith(new RewindStep.RestoreGtids(server.key(), target), target.gtids(), pair, context)
-                    : Refusal.of(RefusalCode.WRONG_STATE, "another server now answers at " + server.key());
+                    : new Refusal(
+                            RefusalCode.WRONG_STATE,
+                            "another server now answers at " + server.key(),
+                            "rebuild that server, or forget it");
         });
     }
 
