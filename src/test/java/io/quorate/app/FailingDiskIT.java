@@ -61,6 +61,7 @@ class FailingDiskIT {
             disk.assertOldPrimaryAcknowledgesNothingMore(disk.awaitSuccessor());
             disk.awaitFinding("unacknowledged_transactions", "info");
             disk.repair();
+            disk.fixture.cluster.awaitRejoinRefused(disk.primary);
 
             InProcessClient.Result rebuild = new InProcessClient(
                             disk.fixture.cluster.operator().uri())

@@ -20,6 +20,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.HashMap;
@@ -387,5 +388,17 @@ final class FailoverFixture implements AutoCloseable {
         load.close();
         node.close();
         lease.close();
+    }
+
+    /** Until then, the policy's own attempt may hold the server's lock. */
+    void awaitRejoinRefused(SandboxServer server) {
+        awaitThat("the policy has given up")
+                .until(() -> node().readModel()
+                        .state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(server.key())
+                        .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED))
+                        .isPresent());
     }
 }

@@ -7,7 +7,6 @@ import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.ServerStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -128,15 +127,7 @@ class RewindIT {
         oldPrimary.execute("UPDATE app.notes SET note = 'unseen'", "FLUSH LOCAL LOGS");
         SandboxServer successor = failOver();
         oldPrimary.start();
-        awaitThat("the policy has given up")
-                .until(() -> fixture.node()
-                        .readModel()
-                        .state()
-                        .recoveries()
-                        .serverStatuses()
-                        .of(oldPrimary.key())
-                        .filter(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED))
-                        .isPresent());
+        fixture.awaitRejoinRefused(oldPrimary);
 
         assertThat(rejoin().status()).isNotZero();
         assertThat(rejoin("--clone", "--yes").output()).contains("not both");

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -29,7 +28,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>{@code crashes} (10) and {@code version} ({@code MYSQL_8_4})
- *   <li>{@code megabytes} (50,500): the size of a further table, which is loaded through the binary log
+ *   <li>{@code megabytes} (50,500): the size of a further table. It is loaded through the binary log before each crash, so
+ *       that the last file is large too
+ *   <li>{@code fault} ({@code kill}): with {@code freeze}, the primary is stopped by a signal and continues after the failover
  *   <li>{@code onReturn} ({@code rewind}): add {@code rebuild} to time a clone
  * </ul>
  */
@@ -45,11 +46,17 @@ public final class RewindBench {
 
     private final List<Double> fromFirstAnswer = new ArrayList<>();
 
-    private RewindBench() throws IOException {}
+    private final int megabytes;
+    private final boolean freezes;
+
+    private RewindBench(int megabytes, boolean freezes) throws IOException {
+        this.megabytes = megabytes;
+        this.freezes = freezes;
+    }
 
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
-        NamedArguments arguments =
-                new NamedArguments(args, "crashes=10", "version=MYSQL_8_4", "megabytes=50,500", "onReturn=rewind");
+        NamedArguments arguments = new NamedArguments(
+                args, "crashes=10", "version=MYSQL_8_4", "megabytes=50,500", "onReturn=rewind", "fault=kill");
         Path installation = Installations.prepare(List.of()).get(0);
         Report.begin("Return of a crashed primary, recommended settings: " + arguments);
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
@@ -57,8 +64,10 @@ public final class RewindBench {
                 for (String megabytes : arguments.text("megabytes").split(",", -1)) {
                     try (PreparedServers prepared = new PreparedServers(
                             sandbox, ServerDistribution.valueOf(arguments.text("version")), installation)) {
-                        new RewindBench()
-                                .run(prepared, policy, Integer.parseInt(megabytes), arguments.number("crashes"));
+                        new RewindBench(
+                                        Integer.parseInt(megabytes),
+                                        arguments.text("fault").equals("freeze"))
+                                .run(prepared, policy, arguments.number("crashes"));
                     }
                 }
             }
@@ -66,7 +75,7 @@ public final class RewindBench {
         System.exit(0);
     }
 
-    private void run(PreparedServers prepared, String policy, int megabytes, int crashes)
+    private void run(PreparedServers prepared, String policy, int crashes)
             throws IOException, SQLException, TimeoutException {
         Map<String, Object> settings = prepared.settings();
         settings.putAll(Map.of(
@@ -80,7 +89,7 @@ public final class RewindBench {
         servers.add(prepared.primary());
         servers.addAll(prepared.replicas());
         LedgerLoad.createSchema(prepared.primary());
-        fill(prepared.primary(), megabytes);
+        prepared.primary().execute("CREATE TABLE app.archive (id INT PRIMARY KEY, content VARCHAR(1000))");
         awaitEqualChecksums();
         try (FreshNodes nodes =
                 new FreshNodes(Installations.own(), 3, prepared.primary().key(), settings)) {
@@ -110,38 +119,49 @@ public final class RewindBench {
         return new Series(seconds.stream().mapToDouble(Double::doubleValue).toArray()).summary("%.1f");
     }
 
-    private static void fill(SandboxServer primary, int megabytes) {
-        primary.execute("CREATE TABLE app.archive (id INT PRIMARY KEY, content VARCHAR(1000))");
+    private void fill(SandboxServer primary) {
+        primary.execute("TRUNCATE app.archive", "FLUSH LOCAL BINARY LOGS");
         for (int i = 0; i < megabytes; i++) {
             primary.execute(
                     "INSERT INTO app.archive SELECT id + " + 1_000 * i + ", REPEAT('x', 1000) FROM app.accounts");
         }
-    }
-
-    private Optional<SandboxServer> writableServer() {
-        return servers.stream()
-                .filter(server -> server.isRunning() && !server.reportsReadOnly())
-                .findFirst();
+        servers.stream()
+                .filter(server -> server != primary)
+                .forEach(server -> SandboxTopology.awaitCaughtUp(server, primary, RETURN_TIMEOUT));
     }
 
     private SandboxServer primary() {
-        return writableServer().orElseThrow();
+        return servers.stream()
+                .filter(server -> !server.reportsReadOnly())
+                .findFirst()
+                .orElseThrow();
     }
 
     private void crashPrimary(FreshNodes nodes, LedgerLoad load, int number) throws IOException, TimeoutException {
         SandboxServer victim = primary();
         nodes.awaitCluster(victim.key(), servers.size() - 1);
+        fill(victim);
         Waiting.until("the cluster may fail over", () -> isReady(nodes, victim));
         load.isBusy = true;
         Waiting.pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(1_000, 2_000)));
-        victim.kill();
+        if (freezes) {
+            victim.pause();
+        } else {
+            victim.kill();
+        }
         load.isBusy = false;
-        Waiting.until("a successor accepts writes", () -> writableServer().isPresent());
+        Waiting.until(
+                "a successor accepts writes",
+                () -> servers.stream().anyMatch(server -> server != victim && !server.reportsReadOnly()));
         nodes.awaitRecoveries();
         long earlierExports = exportCount();
 
         long launchedAt = System.nanoTime();
-        victim.start();
+        if (freezes) {
+            victim.resume();
+        } else {
+            victim.start();
+        }
         long answeredAt = System.nanoTime();
         if (!Waiting.isMetWithin(RETURN_TIMEOUT, () -> isReplicating(victim))) {
             throw new TimeoutException(victim + " needs a person: " + get(nodes, "/api/v2/findings"));

@@ -34,6 +34,7 @@ import io.quorate.control.route.proxy.DriverRoutes;
 import io.quorate.control.route.proxy.ProxyKind;
 import io.quorate.control.route.proxy.control.ProxyController;
 import io.quorate.health.readiness.IncompleteDataTags;
+import io.quorate.health.readiness.LosslessEndTags;
 import io.quorate.http.auth.CurrentRights;
 import io.quorate.http.auth.UnixGroups;
 import io.quorate.model.Instance;
@@ -213,7 +214,8 @@ public final class ControlPlane {
                 scheduler,
                 dependencies.readModel(),
                 log,
-                dependencies.services().gateways().semiSyncSuspensions());
+                new LosslessEndTags(
+                        dependencies.services().gateways().semiSyncSuspensions(), dependencies.probers()::probeNow));
     }
 
     /** Lets this node run jobs while it is the leader, unless {@code ObserveOnly} is set. Call once. */

@@ -1,6 +1,5 @@
 package io.quorate.health.readiness;
 
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.base.concurrent.Scheduler;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -31,12 +30,12 @@ public final class IncompleteDataTags {
      * committed, it is proposed again after the server's next probe.
      */
     public static void start(
-            Scheduler scheduler, ReadModel readModel, ReplicatedLog log, SemiSyncSuspensions suspensions) {
+            Scheduler scheduler, ReadModel readModel, ReplicatedLog log, LosslessEndTags losslessEnds) {
         GapTags gapTags = new GapTags();
         ProxyTags proxyTags = new ProxyTags();
         NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
-            LosslessEndTags.recordSuspensions(readModel.view(), suspensions).forEach(log::propose);
+            losslessEnds.recordSuspensions(readModel, log);
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())

@@ -1,8 +1,10 @@
 package io.quorate.health.readiness;
 
 import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
@@ -11,30 +13,38 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
-/** Keeps the {@link LosslessEnd} of a fenced primary true. A restart of that server erases the evidence against it. */
-final class LosslessEndTags {
+/**
+ * Keeps the {@link LosslessEnd} of a fenced primary true. A restart of that server erases the evidence against it.
+ *
+ * @param probeNow a probe makes the reconciler look at the server, whose rewind may be waiting for the tag
+ */
+public record LosslessEndTags(SemiSyncSuspensions suspensions, Consumer<Set<InstanceKey>> probeNow) {
 
     /** The time in which another node must have recorded its own fence, as after the isolation of its data center. */
     private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
 
-    private LosslessEndTags() {}
-
     /** For every node. Waits for the failover's verdict, which replaces the tag. */
-    static List<MetadataChange> recordSuspensions(FleetView fleet, SemiSyncSuspensions suspensions) {
-        return suspensions.servers().stream()
-                .sorted()
-                .flatMap(server -> fleet.member(server).flatMap(LosslessEnd::of).stream()
-                        .filter(end -> end.successorsGtids().isPresent())
-                        .flatMap(end -> recordSuspensions(server, end, suspensions).stream()))
-                .toList();
+    void recordSuspensions(ReadModel readModel, ReplicatedLog log) {
+        for (InstanceKey server : new TreeSet<>(suspensions.servers())) {
+            readModel
+                    .view()
+                    .member(server)
+                    .flatMap(LosslessEnd::of)
+                    .filter(end -> end.successorsGtids().isPresent())
+                    .flatMap(end -> withSuspensions(server, end))
+                    .ifPresent(end -> log.propose(new MetadataChange.PutTag(server, LosslessEnd.TAG, end.toTag()))
+                            .thenRun(() -> probeNow.accept(Set.of(server))));
+        }
     }
 
-    private static Optional<MetadataChange> recordSuspensions(
-            InstanceKey server, LosslessEnd end, SemiSyncSuspensions suspensions) {
+    /** Empty if there is none to add. */
+    private Optional<LosslessEnd> withSuspensions(InstanceKey server, LosslessEnd end) {
         return Optional.of(end.withSemiSyncStops(suspensions.addedTo(server, end.semiSyncStops(), end.probedAt())))
-                .filter(updated -> !updated.equals(end))
-                .map(updated -> new MetadataChange.PutTag(server, LosslessEnd.TAG, updated.toTag()));
+                .filter(updated -> !updated.equals(end));
     }
 
     /** For the leader. */

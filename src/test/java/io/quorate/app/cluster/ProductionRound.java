@@ -223,15 +223,18 @@ final class ProductionRound {
         long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
         // Until the next probe, the findings and the readiness may be from before a quick restart.
         Thread.sleep(POLL_INTERVAL.toMillis());
+        int pollsWithErrant = 0;
         while (true) {
             Thread.sleep(2_000);
             List<JsonNode> findings = findings();
             Optional<JsonNode> errant = withCode(findings, "errant_transactions");
-            if (errant.isPresent()) {
+            pollsWithErrant = errant.isPresent() ? pollsWithErrant + 1 : 0;
+            // The policy may be about to rewind the server.
+            if (pollsWithErrant > 3) {
                 assertThat(withCode(findings, "unacknowledged_transactions"))
-                        .as("the proof for %s", errant.get())
+                        .as("the proof for %s", errant)
                         .isPresent();
-                rebuildAsAdvised(errant.get());
+                rebuildAsAdvised(errant.orElseThrow());
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
                     && replicatingCount() == servers.size() - 1
                     && client("readiness " + cluster.alias()).status() == 0) {
