@@ -191,8 +191,7 @@ public record LastKnownServer(
                     replicaEnabled,
                     false,
                     priority,
-                    isLossless,
-                    0);
+                    isLossless);
         }
     }
 

@@ -92,8 +92,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                         current.replicaEnabled(),
                         current.replicaActive(),
                         current.priority(),
-                        requiredSettings.isLossless(),
-                        current.stopCount())))
+                        requiredSettings.isLossless())))
                 .orElse(server);
     }
 

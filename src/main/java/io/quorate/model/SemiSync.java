@@ -22,8 +22,6 @@ import java.time.Duration;
  * @param priority the result of {@code DetectSemiSyncEnforcedQuery}; 0 means asynchronous
  * @param isLossless whether the wait point is {@code AFTER_SYNC}, so that a commit stays invisible until a replica
  *     acknowledges it
- * @param stopCount how often the source side has been disabled or has fallen back since the server's start
- *     ({@code Rpl_semi_sync_source_no_times})
  */
 public record SemiSync(
         boolean isAvailable,
@@ -37,11 +35,10 @@ public record SemiSync(
         boolean replicaEnabled,
         boolean replicaActive,
         int priority,
-        boolean isLossless,
-        long stopCount) {
+        boolean isLossless) {
 
     public static final SemiSync NONE =
-            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false, 0);
+            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false);
 
     /** Whether semi-sync is active and fewer replicas are connected than a commit needs. */
     public boolean hasTooFewReplicas() {
@@ -76,8 +73,7 @@ public record SemiSync(
                 replicaEnabled,
                 replicaActive,
                 priority,
-                isLossless,
-                stopCount);
+                isLossless);
     }
 
     public SemiSync withSourceClients(int count) {
@@ -93,7 +89,6 @@ public record SemiSync(
                 replicaEnabled,
                 replicaActive,
                 priority,
-                isLossless,
-                stopCount);
+                isLossless);
     }
 }

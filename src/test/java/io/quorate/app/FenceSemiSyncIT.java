@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.app.cluster.SmallDisk;
@@ -16,13 +16,15 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.demo.sandbox.TestServers;
+import io.quorate.model.gtid.GtidSet;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +33,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FenceSemiSyncIT {
 
     private static final ServerDistribution MARIADB = ServerDistribution.MARIADB_11_4;
+    private static final String WAITING_SESSION =
+            "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync%'";
 
-    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
+    private final ReleasedCommits releases = new ReleasedCommits();
 
     /** MariaDB ends the semi-sync wait of a whole commit group when one of its sessions is killed. */
     @Test
@@ -123,31 +127,48 @@ class FenceSemiSyncIT {
         }
     }
 
+    /** The statements end a wait before the fence does, and the client sees its commit succeed. */
     @ParameterizedTest
-    @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
-    void aFenceAccountsOnlyForItsOwnStopOfSemiSync(ServerDistribution distribution) throws ServerException {
+    @CsvSource({"MYSQL_8_4,", "MYSQL_8_4, SET", "MARIADB_11_4,", "MARIADB_11_4, SET", "MARIADB_11_4, KILL QUERY"})
+    void aFenceNotesWhatHadCommittedBeforeIt(ServerDistribution distribution, @Nullable String statement)
+            throws ServerException {
         try (SandboxServer primary = TestServers.sandbox(distribution)
                         .start(ServerSpec.of(distribution).with(LosslessSemiSync.options(distribution)));
-                ConcurrentWriters writers = new ConcurrentWriters(primary);
                 ServerWriter first = MySqlFixture.operationsGateway(primary.key());
                 ServerWriter second = MySqlFixture.operationsGateway(primary.key())) {
+            primary.execute("CREATE DATABASE shop", "CREATE TABLE shop.stock (id INT PRIMARY KEY)");
+            GtidSet replicated = first.readStatus().executed().orElseThrow();
             LosslessSemiSync.setSourceEnabled(primary, true);
-            LosslessSemiSync.setSourceEnabled(primary, false);
-            LosslessSemiSync.setSourceEnabled(primary, true);
-            assertThat(first.readSemiSyncStopCount()).isEqualTo(1);
-            awaitThat("a commit waits")
-                    .until(() -> primary.queryOne(
-                                    "SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for semi-sync%'")
-                            .isPresent());
+            if (statement != null) {
+                CompletableFuture<Void> commit = insertAndWait(primary, 1);
+                if (statement.equals("SET")) {
+                    LosslessSemiSync.setSourceEnabled(primary, false);
+                    LosslessSemiSync.setSourceEnabled(primary, true);
+                } else {
+                    primary.execute(
+                            statement + " " + primary.queryOne(WAITING_SESSION).orElseThrow());
+                }
+                commit.join();
+            }
+            CompletableFuture<Void> unseen = insertAndWait(primary, 2);
 
             fence(first, second, Duration.ofSeconds(30));
 
-            assertThat(suspensions.addedTo(primary.key(), 1, Instant.EPOCH))
-                    .isEqualTo(first.probe().semiSync().stopCount());
-            assertThat(suspensions.addedTo(primary.key(), 0, Instant.EPOCH)).isZero();
-            first.clients().disconnect();
-            awaitThat("every client has its reply").until(writers::haveAllFailed);
+            assertThat(unseen.handle((result, failure) -> failure).join()).isNotNull();
+            awaitThat("the release is noted")
+                    .until(() -> !releases.of(primary.key()).isEmpty());
+            ReleasedCommits.Release release = releases.of(primary.key()).get(0);
+            assertThat(release.committedBefore().countNotIn(replicated)).isEqualTo(statement == null ? 0 : 1);
+            assertThat(release.after().countNotIn(release.committedBefore())).isEqualTo(1);
         }
+    }
+
+    private static CompletableFuture<Void> insertAndWait(SandboxServer primary, int id) {
+        CompletableFuture<Void> commit = CompletableFuture.runAsync(
+                () -> primary.execute("INSERT INTO shop.stock VALUES (" + id + ")"), task -> new Thread(task).start());
+        awaitThat("the commit waits")
+                .until(() -> primary.queryOne(WAITING_SESSION).isPresent());
+        return commit;
     }
 
     private void fence(ServerWriter first, ServerWriter second, Duration limit) throws ServerException {
@@ -156,7 +177,7 @@ class FenceSemiSyncIT {
                 second,
                 /* superReadOnly= */ true,
                 limit,
-                suspensions,
+                releases,
                 new ThreadTasks(task -> new Thread(task).start(), InstantSource.system()));
     }
 }

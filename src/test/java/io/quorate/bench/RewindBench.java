@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 public final class RewindBench {
 
     private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(3);
+    private static final String CREATE_ARCHIVE = "CREATE TABLE app.archive (id INT PRIMARY KEY, content VARCHAR(1000))";
 
     private final List<SandboxServer> servers = new ArrayList<>();
     private final Path exports = Files.createTempDirectory("quorate-exports");
@@ -89,7 +90,7 @@ public final class RewindBench {
         servers.add(prepared.primary());
         servers.addAll(prepared.replicas());
         LedgerLoad.createSchema(prepared.primary());
-        prepared.primary().execute("CREATE TABLE app.archive (id INT PRIMARY KEY, content VARCHAR(1000))");
+        prepared.primary().execute(CREATE_ARCHIVE);
         awaitEqualChecksums();
         try (FreshNodes nodes =
                 new FreshNodes(Installations.own(), 3, prepared.primary().key(), settings)) {
@@ -120,7 +121,7 @@ public final class RewindBench {
     }
 
     private void fill(SandboxServer primary) {
-        primary.execute("TRUNCATE app.archive", "FLUSH LOCAL BINARY LOGS");
+        primary.execute("DROP TABLE app.archive", CREATE_ARCHIVE, "FLUSH LOCAL BINARY LOGS");
         for (int i = 0; i < megabytes; i++) {
             primary.execute(
                     "INSERT INTO app.archive SELECT id + " + 1_000 * i + ", REPEAT('x', 1000) FROM app.accounts");

@@ -381,8 +381,7 @@ final class TopologyServerSpec {
                 semiSyncReplica,
                 semiSyncReplica,
                 semiSyncPriority,
-                isSemiSyncAvailable && waitsAfterSync,
-                0);
+                isSemiSyncAvailable && waitsAfterSync);
     }
 
     private boolean isSecondary() {

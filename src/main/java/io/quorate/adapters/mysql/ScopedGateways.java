@@ -72,8 +72,8 @@ public final class ScopedGateways implements ServerGateways {
     }
 
     @Override
-    public SemiSyncSuspensions semiSyncSuspensions() {
-        return delegate.semiSyncSuspensions();
+    public ReleasedCommits releasedCommits() {
+        return delegate.releasedCommits();
     }
 
     private <G extends ServerGateway> G scoped(Class<G> type, InstanceKey key, G gateway) {

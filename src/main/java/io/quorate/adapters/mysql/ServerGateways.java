@@ -59,8 +59,8 @@ public interface ServerGateways {
      */
     default void rereadVariableNames(InstanceKey key) {}
 
-    /** The same object for all gateways of a node. */
-    SemiSyncSuspensions semiSyncSuspensions();
+    /** One for each node. */
+    ReleasedCommits releasedCommits();
 
     /** Whether the latest lookup of the server's name failed, so that its last known address is in use. */
     default boolean isHostNameUnresolved(InstanceKey key) {

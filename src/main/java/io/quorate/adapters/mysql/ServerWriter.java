@@ -106,9 +106,15 @@ public interface ServerWriter extends ServerGateway {
         return probe().semiSync().sourceEnabled();
     }
 
-    /** See {@link io.quorate.model.SemiSync#stopCount}. An implementation may answer while hung commits block a probe. */
-    default long readSemiSyncStopCount() throws ServerException {
-        return probe().semiSync().stopCount();
+    /** The transactions that had committed at an earlier moment. */
+    interface CommitMark {
+        /** Can take seconds. Empty if they are unknown. */
+        Optional<GtidSet> read() throws ServerException;
+    }
+
+    /** Notes what has committed, without the commits that wait for semi-sync. Gives up quickly if the server hangs. */
+    default CommitMark markCommitted() throws ServerException {
+        return Optional::empty;
     }
 
     /** Enables or disables the replica side of semi-sync. Takes effect when the I/O thread restarts. */

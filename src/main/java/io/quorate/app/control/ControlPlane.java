@@ -215,7 +215,7 @@ public final class ControlPlane {
                 dependencies.readModel(),
                 log,
                 new LosslessEndTags(
-                        dependencies.services().gateways().semiSyncSuspensions(), dependencies.probers()::probeNow));
+                        dependencies.services().gateways().releasedCommits(), dependencies.probers()::probeNow));
     }
 
     /** Lets this node run jobs while it is the leader, unless {@code ObserveOnly} is set. Call once. */

@@ -35,7 +35,7 @@ public final class IncompleteDataTags {
         ProxyTags proxyTags = new ProxyTags();
         NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
-            losslessEnds.recordSuspensions(readModel, log);
+            losslessEnds.recordReleases(readModel, log);
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())

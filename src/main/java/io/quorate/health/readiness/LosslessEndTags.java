@@ -1,6 +1,6 @@
 package io.quorate.health.readiness;
 
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -22,29 +21,33 @@ import java.util.function.Consumer;
  *
  * @param probeNow a probe makes the reconciler look at the server, whose rewind may be waiting for the tag
  */
-public record LosslessEndTags(SemiSyncSuspensions suspensions, Consumer<Set<InstanceKey>> probeNow) {
+public record LosslessEndTags(ReleasedCommits releases, Consumer<Set<InstanceKey>> probeNow) {
 
     /** The time in which another node must have recorded its own fence, as after the isolation of its data center. */
     private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
 
-    /** For every node. Waits for the failover's verdict, which replaces the tag. */
-    void recordSuspensions(ReadModel readModel, ReplicatedLog log) {
-        for (InstanceKey server : new TreeSet<>(suspensions.servers())) {
+    /** For every node. */
+    void recordReleases(ReadModel readModel, ReplicatedLog log) {
+        for (InstanceKey server : releases.servers()) {
             readModel
                     .view()
                     .member(server)
                     .flatMap(LosslessEnd::of)
-                    .filter(end -> end.successorsGtids().isPresent())
-                    .flatMap(end -> withSuspensions(server, end))
+                    .flatMap(end -> withReleases(server, end))
                     .ifPresent(end -> log.propose(new MetadataChange.PutTag(server, LosslessEnd.TAG, end.toTag()))
                             .thenRun(() -> probeNow.accept(Set.of(server))));
         }
     }
 
     /** Empty if there is none to add. */
-    private Optional<LosslessEnd> withSuspensions(InstanceKey server, LosslessEnd end) {
-        return Optional.of(end.withSemiSyncStops(suspensions.addedTo(server, end.semiSyncStops(), end.probedAt())))
-                .filter(updated -> !updated.equals(end));
+    private Optional<LosslessEnd> withReleases(InstanceKey server, LosslessEnd end) {
+        LosslessEnd updated = end;
+        for (ReleasedCommits.Release release : releases.of(server)) {
+            if (release.at().isAfter(end.probedAt())) {
+                updated = updated.withRelease(release.committedBefore(), release.after());
+            }
+        }
+        return updated.equals(end) ? Optional.empty() : Optional.of(updated);
     }
 
     /** For the leader. */
@@ -62,8 +65,7 @@ public record LosslessEndTags(SemiSyncSuspensions suspensions, Consumer<Set<Inst
         return LosslessEnd.of(server)
                 .filter(end -> (probedAt.isAfter(status.since()) && end.isRefutedBy(server.observation()))
                         || (probedAt.isAfter(status.since().plus(RECORDING_TIME))
-                                && end.successorsGtids().isPresent()
-                                && end.hasUnexplainedStops(server.observation())))
+                                && end.hasUnexplainedCommits(server.observation())))
                 .isPresent();
     }
 }

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The record that a failed primary's commits waited for replicas up to its failure. Stored in a tag of that server. A
@@ -23,17 +24,17 @@ import java.util.Optional;
  *
  * @param binlogFile the last file that the primary was seen to write
  * @param probedAt when its last successful probe began
- * @param semiSyncStops its {@link io.quorate.model.SemiSync#stopCount} at that probe, plus the later stops by fences
  * @param replicatedUpTo how far a replica had applied its binary log. Errant transactions can only follow that position
  * @param successorsGtids what the successor had at its promotion; empty until the failover has shown that these include
  *     every acknowledged commit
+ * @param releasedGtids the primary's GTID set after a fence, if only fences have ended commits that the successor lacks
  */
 public record LosslessEnd(
         String binlogFile,
         Instant probedAt,
-        long semiSyncStops,
         Optional<BinlogCoordinates> replicatedUpTo,
-        Optional<GtidSet> successorsGtids) {
+        Optional<GtidSet> successorsGtids,
+        Optional<GtidSet> releasedGtids) {
 
     public static final String TAG = ReservedTags.LOSSLESS_UNTIL;
 
@@ -48,11 +49,11 @@ public record LosslessEnd(
             return Optional.of(new LosslessEnd(
                     fields.getOrDefault("file", ""),
                     Instant.parse(fields.getOrDefault("probed", "")),
-                    Long.parseLong(fields.getOrDefault("stops", "")),
                     Optional.ofNullable(fields.get("replicatedFile"))
                             .map(file -> BinlogCoordinates.binary(
                                     file, Long.parseLong(fields.getOrDefault("replicatedPosition", "")))),
-                    Optional.ofNullable(fields.get("gtids")).flatMap(GtidSet::tryParse)));
+                    Optional.ofNullable(fields.get("gtids")).flatMap(GtidSet::tryParse),
+                    Optional.ofNullable(fields.get("released")).flatMap(GtidSet::tryParse)));
         } catch (IllegalArgumentException | DateTimeException e) {
             return Optional.empty();
         }
@@ -63,17 +64,29 @@ public record LosslessEnd(
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", binlogFile);
         fields.put("probed", probedAt);
-        fields.put("stops", semiSyncStops);
         replicatedUpTo.ifPresent(coordinates -> {
             fields.put("replicatedFile", coordinates.file());
             fields.put("replicatedPosition", coordinates.position());
         });
         successorsGtids.ifPresent(gtids -> fields.put("gtids", gtids.toLine()));
+        releasedGtids.ifPresent(gtids -> fields.put("released", gtids.toLine()));
         return TagFields.format(fields);
     }
 
-    public LosslessEnd withSemiSyncStops(long count) {
-        return new LosslessEnd(binlogFile, probedAt, count, replicatedUpTo, successorsGtids);
+    /**
+     * Adds the commits that a fence has released without a client. Adds nothing if another errant transaction had committed before,
+     * as after an operator has disabled semi-sync, or after {@code KILL QUERY} on MariaDB.
+     */
+    public LosslessEnd withRelease(GtidSet committedBefore, GtidSet after) {
+        return isAccountedFor(committedBefore) && !isAccountedFor(after)
+                ? new LosslessEnd(binlogFile, probedAt, replicatedUpTo, successorsGtids, Optional.of(after))
+                : this;
+    }
+
+    private boolean isAccountedFor(GtidSet transactions) {
+        return Stream.of(successorsGtids, releasedGtids)
+                .flatMap(Optional::stream)
+                .anyMatch(known -> known.contains(transactions));
     }
 
     /**
@@ -100,34 +113,32 @@ public record LosslessEnd(
     }
 
     /**
-     * Whether commits waited for replicas when the returned server wrote these transactions. After a restart, it may have taken
-     * writes without semi-sync.
+     * Whether these transactions waited for replicas until a fence released them, or until the server stopped. After a restart, it
+     * may have taken writes without semi-sync.
      */
     private boolean covers(GtidSet transactions, Observation returned, Optional<BinlogStart> firstStart) {
-        return hasKeptRunning(returned)
-                ? continuesOn(returned)
-                : firstStart
-                        .map(BinlogStart::previousGtids)
-                        .filter(earlier ->
-                                earlier.getClass() == transactions.getClass() && earlier.contains(transactions))
-                        .isPresent();
+        return (hasKeptRunning(returned) ? releasedGtids : firstStart.map(BinlogStart::previousGtids))
+                .filter(waited -> waited.getClass() == transactions.getClass() && waited.contains(transactions))
+                .isPresent();
     }
 
-    /** Whether the server has not restarted since its failure, and its commits have waited for replicas ever since. */
+    /** Whether the server has not restarted since its failure, and its commits still wait for replicas. */
     public boolean continuesOn(Observation returned) {
-        return hasKeptRunning(returned) && isSemiSyncOn(returned) && !hasUnexplainedStops(returned);
+        return hasKeptRunning(returned) && isSemiSyncOn(returned);
     }
 
-    /** Whether the server is without semi-sync and has not restarted, so that clients may have seen commits succeed. */
+    /** Whether the server has given up semi-sync without a restart, so that clients may have seen commits succeed. */
     public boolean isRefutedBy(Observation returned) {
         return hasKeptRunning(returned) && !isSemiSyncOn(returned);
     }
 
-    /** Whether semi-sync was off for a while since the failure. The cause may be a fence that is not yet part of this record. */
-    public boolean hasUnexplainedStops(Observation returned) {
-        return hasKeptRunning(returned)
+    /** Whether the server has not restarted, and has errant transactions that no recorded fence has released. */
+    public boolean hasUnexplainedCommits(Observation returned) {
+        return successorsGtids.isPresent()
+                && hasKeptRunning(returned)
                 && returned.instance()
-                        .filter(server -> server.semiSync().stopCount() != semiSyncStops)
+                        .flatMap(server -> server.gtid().executed())
+                        .filter(executed -> !isAccountedFor(executed))
                         .isPresent();
     }
 

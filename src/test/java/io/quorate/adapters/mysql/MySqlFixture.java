@@ -65,6 +65,10 @@ public final class MySqlFixture implements AutoCloseable {
         return singleAccountGateways(settings, InstantSource.system()).forProbing(key);
     }
 
+    public static ServerGateways gateways() {
+        return singleAccountGateways(settings(), InstantSource.system());
+    }
+
     public static ServerWriter operationsGateway(InstanceKey key) {
         return singleAccountGateways(settings(), InstantSource.system()).forChanges(key, TestClaims.CLAIM);
     }

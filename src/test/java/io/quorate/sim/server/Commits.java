@@ -2,6 +2,7 @@ package io.quorate.sim.server;
 
 import io.quorate.model.BusyClient;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +40,6 @@ final class Commits {
     boolean hasSemiSyncPlugins = true;
     boolean isSemiSyncEnabled;
     boolean isSemiSyncActive;
-    long semiSyncStops;
     SemiSyncSettings semiSyncSettings = new SemiSyncSettings(Duration.ofSeconds(10), 1, true, true);
 
     Commits(SimServer server, Storage storage) {
@@ -157,7 +157,6 @@ final class Commits {
     private void fallBackToAsync() {
         server.trace("semi-sync falls back to asynchronous replication");
         isSemiSyncActive = false;
-        semiSyncStops++;
         releaseWaitingCommits();
     }
 
@@ -173,7 +172,6 @@ final class Commits {
         if (isEnabled != isSemiSyncEnabled) {
             isSemiSyncEnabled = isEnabled;
             isSemiSyncActive = isEnabled;
-            semiSyncStops += isEnabled ? 0 : 1;
             releaseWaitingCommits();
         }
     }
@@ -203,6 +201,12 @@ final class Commits {
                 && semiSyncSettings.waitsAlone()
                 && semiSyncSettings.timeout().toHours() > 0
                 && semiSyncClients() < semiSyncSettings.waitForReplicas();
+    }
+
+    GtidSet committedGtids() {
+        Gtids committed = storage.binlog.loggedGtids.copy();
+        waitingTransactions().forEach(transaction -> committed.remove(transaction.id()));
+        return committed.toSet();
     }
 
     int waitingCount() {
@@ -297,7 +301,6 @@ final class Commits {
 
     /** Crash recovery commits every transaction that is in the binary log, even if no replica has received it. */
     void crash() {
-        semiSyncStops = 0;
         pendingReadOnlyRequests.clear();
         blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
         blockedWrites.clear();

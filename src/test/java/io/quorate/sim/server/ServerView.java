@@ -245,8 +245,7 @@ final class ServerView {
                 server.channel.receiver.isSemiSyncEnabled,
                 server.channel.receiver.isSemiSyncActive,
                 server.semiSyncPriority,
-                commits.semiSyncSettings.isLossless(),
-                commits.semiSyncStops);
+                commits.semiSyncSettings.isLossless());
     }
 
     private ServerSettings settings() {

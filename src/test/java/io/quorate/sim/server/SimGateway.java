@@ -332,8 +332,9 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
-    public long readSemiSyncStopCount() {
-        return connection.peek(server -> server.commits.semiSyncStops).orElse(0L);
+    public CommitMark markCommitted() {
+        Optional<GtidSet> committed = connection.peek(server -> server.commits.committedGtids());
+        return () -> committed;
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorate.sim.server;
 import io.quorate.adapters.mysql.CanaryConnection;
 import io.quorate.adapters.mysql.IdentityReader;
 import io.quorate.adapters.mysql.MySqlSettings;
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.WriterSessions;
@@ -35,7 +35,7 @@ public final class SimGateways implements ServerGateways {
     private Supplier<OptionalLong> leaderEpoch = OptionalLong::empty;
     final WriterSessions sessions = new WriterSessions();
     private long lastEpoch = -1;
-    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
+    private final ReleasedCommits releases = new ReleasedCommits();
 
     SimGateways(SimNetwork network, String node, Tasks tasks) {
         this.network = network;
@@ -66,8 +66,8 @@ public final class SimGateways implements ServerGateways {
     }
 
     @Override
-    public SemiSyncSuspensions semiSyncSuspensions() {
-        return suspensions;
+    public ReleasedCommits releasedCommits() {
+        return releases;
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.CanaryConnection;
 import io.quorate.adapters.mysql.IdentityReader;
 import io.quorate.adapters.mysql.MySqlSettings;
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -63,7 +63,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final Map<InstanceKey, NetTimeoutOverride.TimeoutChange> unrestoredNetTimeouts = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
     private final Set<InstanceKey> serversWithOutdatedVariableNames = ConcurrentHashMap.newKeySet();
-    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
+    private final ReleasedCommits releases = new ReleasedCommits();
 
     /**
      * @param accounts overrides the account from {@code settings}
@@ -140,8 +140,8 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     @Override
-    public SemiSyncSuspensions semiSyncSuspensions() {
-        return suspensions;
+    public ReleasedCommits releasedCommits() {
+        return releases;
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
@@ -22,9 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** Adds the changing statements to a gateway. */
 final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
+
+    /** A fence waits for this call. */
+    private static final Duration MARK_TIMEOUT = Duration.ofMillis(500);
 
     private final WriteClaim claim;
 
@@ -163,13 +169,23 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
         return call(callTimeout, commands::isSemiSyncSourceEnabled);
     }
 
+    /** MariaDB's GTID positions include the waiting commits. The position of a snapshot does not. */
     @Override
-    public long readSemiSyncStopCount() throws ServerException {
-        return call(
-                callTimeout,
-                session -> session.query("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_%_no_times'").stream()
-                        .mapToLong(row -> row.numberOrZero("value"))
-                        .sum());
+    public CommitMark markCommitted() throws ServerException {
+        return call(MARK_TIMEOUT, session -> {
+            if (!commands.isMariaDb(session)) {
+                Optional<GtidSet> executed = Row.firstOf(session.query("SELECT @@global.gtid_executed"))
+                        .flatMap(GtidSet::tryParse);
+                return () -> executed;
+            }
+            Map<String, String> snapshot = session.query("SHOW GLOBAL STATUS LIKE 'Binlog_snapshot_%'").stream()
+                    .collect(
+                            Collectors.toMap(row -> row.textOrEmpty("variable_name"), row -> row.textOrEmpty("value")));
+            String query = "SELECT BINLOG_GTID_POS(" + SqlText.quote(snapshot.getOrDefault("Binlog_snapshot_file", ""))
+                    + ", " + SqlText.quote(snapshot.getOrDefault("Binlog_snapshot_position", "")) + ")";
+            return () ->
+                    call(callTimeout, later -> Row.firstOf(later.query(query)).flatMap(GtidSet::tryParse));
+        });
     }
 
     @Override

@@ -41,8 +41,7 @@ final class SemiSyncReader {
                 priority,
                 variables
                         .textOrEmpty("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")
-                        .equals("AFTER_SYNC"),
-                statusValues.numberOrZero("rpl_semi_sync_source_no_times", "rpl_semi_sync_master_no_times"));
+                        .equals("AFTER_SYNC"));
     }
 
     static boolean isSourceEnabled(Row variables) {

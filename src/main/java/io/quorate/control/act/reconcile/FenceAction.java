@@ -166,7 +166,7 @@ final class FenceAction {
                 newWriter(),
                 /* superReadOnly= */ true,
                 READ_ONLY_TIMEOUT,
-                services.gateways().semiSyncSuspensions(),
+                services.gateways().releasedCommits(),
                 services.tasks());
     }
 

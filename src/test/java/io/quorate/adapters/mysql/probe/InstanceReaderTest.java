@@ -150,7 +150,7 @@ class InstanceReaderTest {
                 Row.of("Variable_name", "Rpl_semi_sync_source_wait_sessions", "Value", "4"),
                 Row.of("Variable_name", "Rpl_semi_sync_source_clients", "Value", "2"));
         SemiSync expected =
-                new SemiSync(true, true, true, Duration.ofMillis(500), 1, false, 2, 4, false, false, 3, false, 0);
+                new SemiSync(true, true, true, Duration.ofMillis(500), 1, false, 2, 4, false, false, 3, false);
         assertThat(SemiSyncReader.read(oldNames, oldStatus, 3)).isEqualTo(expected);
         assertThat(SemiSyncReader.read(newNames, newStatus, 3)).isEqualTo(expected);
     }

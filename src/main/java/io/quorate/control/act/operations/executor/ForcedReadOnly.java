@@ -1,11 +1,13 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Enable semi-sync again. If a stalled disk or a lock makes the statement fail, nothing else stops the next commits.
  * </ol>
  *
+ * <p>What had committed before the second step is noted in {@link ReleasedCommits}, as evidence for a later rewind.
+ *
  * <p>Observed with MySQL 9.7 and MariaDB 11.4.
  */
 public final class ForcedReadOnly {
@@ -35,7 +39,7 @@ public final class ForcedReadOnly {
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(1);
 
     private final ServerWriter secondConnection;
-    private final SemiSyncSuspensions suspensions;
+    private final ReleasedCommits releases;
     private final Tasks tasks;
 
     /**
@@ -45,14 +49,19 @@ public final class ForcedReadOnly {
      */
     private final Deadline deadline;
 
+    /** True if the statement has succeeded. */
     private final CompletableFuture<Boolean> statementEnded = new CompletableFuture<>();
 
     /** Incomplete while semi-sync may be disabled. */
     private volatile CompletableFuture<Boolean> releaseEnded = CompletableFuture.completedFuture(true);
 
-    private ForcedReadOnly(
-            ServerWriter secondConnection, SemiSyncSuspensions suspensions, Tasks tasks, Deadline deadline) {
-        this.suspensions = suspensions;
+    /** Present once clients are being disconnected. */
+    private volatile Optional<ServerWriter.CommitMark> committedBefore = Optional.empty();
+
+    private volatile boolean hadSemiSync;
+
+    private ForcedReadOnly(ServerWriter secondConnection, ReleasedCommits releases, Tasks tasks, Deadline deadline) {
+        this.releases = releases;
         this.secondConnection = secondConnection;
         this.tasks = tasks;
         this.deadline = deadline;
@@ -70,16 +79,17 @@ public final class ForcedReadOnly {
             ServerWriter secondConnection,
             boolean superReadOnly,
             Duration limit,
-            SemiSyncSuspensions suspensions,
+            ReleasedCommits releases,
             Tasks tasks)
             throws ServerException {
         ForcedReadOnly forcedReadOnly =
-                new ForcedReadOnly(secondConnection, suspensions, tasks, tasks.deadline(limit.dividedBy(2)));
+                new ForcedReadOnly(secondConnection, releases, tasks, tasks.deadline(limit.dividedBy(2)));
         tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);
         try {
             connection.setReadOnly(true, superReadOnly, limit);
-        } finally {
             forcedReadOnly.statementEnded.complete(true);
+        } finally {
+            forcedReadOnly.statementEnded.complete(false);
             tasks.waitFor(forcedReadOnly.releaseEnded, RESTORE_TIMEOUT);
         }
     }
@@ -87,8 +97,12 @@ public final class ForcedReadOnly {
     private void releaseCommits() {
         try {
             if (mayReleaseCommits() && secondConnection.clients().isSetReadOnlyPending()) {
+                if (committedBefore.isEmpty()) {
+                    committedBefore = Optional.of(markCommitted());
+                }
                 secondConnection.clients().disconnect();
                 if (secondConnection.isSemiSyncSourceEnabled()) {
+                    hadSemiSync = true;
                     suspendSemiSync();
                 }
             }
@@ -102,6 +116,35 @@ public final class ForcedReadOnly {
         }
         if (mayReleaseCommits()) {
             tasks.schedule(CHECK_INTERVAL, this::releaseCommits);
+        } else if (hadSemiSync) {
+            committedBefore.ifPresent(this::recordRelease);
+        }
+    }
+
+    /** The fence goes on without this evidence. */
+    private ServerWriter.CommitMark markCommitted() {
+        try {
+            return secondConnection.markCommitted();
+        } catch (ServerException e) {
+            LOG.debug("Failed to read what has committed on {}: {}", secondConnection.key(), e.getMessage());
+            return Optional::empty;
+        }
+    }
+
+    /** On a server that is still writable, further commits may be waiting, and their clients are connected. */
+    private void recordRelease(ServerWriter.CommitMark before) {
+        try {
+            Optional<GtidSet> after = statementEnded.getNow(false)
+                    ? secondConnection.readStatus().executed()
+                    : secondConnection.markCommitted().read();
+            before.read()
+                    .flatMap(committed -> after.map(all ->
+                            new ReleasedCommits.Release(secondConnection.key(), tasks.instant(), committed, all)))
+                    .ifPresent(releases::add);
+        } catch (ServerException e) {
+            LOG.debug("Failed to read the released commits of {}: {}", secondConnection.key(), e.getMessage());
+        } finally {
+            secondConnection.close();
         }
     }
 
@@ -116,7 +159,6 @@ public final class ForcedReadOnly {
                 } finally {
                     secondConnection.setSemiSyncSource(true);
                 }
-                suspensions.add(secondConnection.key(), secondConnection.readSemiSyncStopCount(), tasks.instant());
             }
         } finally {
             ended.complete(true);

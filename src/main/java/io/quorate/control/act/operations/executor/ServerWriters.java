@@ -1,6 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
@@ -47,8 +47,8 @@ public final class ServerWriters implements AutoCloseable {
         return lostCalls.watch(gateways.forChanges(key, claim.asFence()));
     }
 
-    SemiSyncSuspensions semiSyncSuspensions() {
-        return gateways.semiSyncSuspensions();
+    ReleasedCommits releasedCommits() {
+        return gateways.releasedCommits();
     }
 
     Optional<String> leaseLoss() {

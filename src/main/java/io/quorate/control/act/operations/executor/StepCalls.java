@@ -333,7 +333,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                         context.writers().openFence(step.key()),
                         step.superReadOnly(),
                         step.timeout(),
-                        context.writers().semiSyncSuspensions(),
+                        context.writers().releasedCommits(),
                         tasks);
             } else {
                 connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());

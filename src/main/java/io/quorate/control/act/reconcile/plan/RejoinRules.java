@@ -158,7 +158,7 @@ final class RejoinRules {
     private static boolean awaitsProof(ServerFacts facts, Observation observation, Optional<Member> primary) {
         boolean awaitsFence = facts.tag(LosslessEnd.TAG)
                 .flatMap(LosslessEnd::parse)
-                .filter(end -> end.successorsGtids().isPresent() && end.hasUnexplainedStops(observation))
+                .filter(end -> end.hasUnexplainedCommits(observation))
                 .isPresent();
         return (awaitsFence || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
                 && primary.filter(member ->

@@ -101,7 +101,7 @@ public final class PromotionChanges {
                 .filter(coordinates -> !coordinates.isEmpty())
                 .max(Comparator.naturalOrder());
         return lastBinlogFile(server)
-                .map(file -> new LosslessEnd(file, probedAt, server.semiSync().stopCount(), replicatedUpTo, held));
+                .map(file -> new LosslessEnd(file, probedAt, replicatedUpTo, held, Optional.empty()));
     }
 
     /** Hung commits block the query for the primary's own position. */

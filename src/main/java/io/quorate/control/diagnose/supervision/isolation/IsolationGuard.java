@@ -266,7 +266,7 @@ public final class IsolationGuard {
                     services.gateways().forChanges(server.key(), claim),
                     /* superReadOnly= */ true,
                     READ_ONLY_TIMEOUT,
-                    services.gateways().semiSyncSuspensions(),
+                    services.gateways().releasedCommits(),
                     services.tasks());
         } catch (ServerException e) {
             if (!server.readStatus().isReadOnly()

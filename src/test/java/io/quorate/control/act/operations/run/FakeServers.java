@@ -5,11 +5,11 @@ import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.Clients;
 import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.Rewinding;
-import io.quorate.adapters.mysql.SemiSyncSuspensions;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerLifecycle;
@@ -51,7 +51,7 @@ import java.util.function.BooleanSupplier;
 public final class FakeServers implements ServerGateways {
 
     private final Map<InstanceKey, FakeServer> servers = new TreeMap<>();
-    private final SemiSyncSuspensions suspensions = new SemiSyncSuspensions();
+    private final ReleasedCommits releases = new ReleasedCommits();
 
     public static FakeServers of(Topology topology) {
         FakeServers fakes = new FakeServers();
@@ -125,8 +125,8 @@ public final class FakeServers implements ServerGateways {
     }
 
     @Override
-    public SemiSyncSuspensions semiSyncSuspensions() {
-        return suspensions;
+    public ReleasedCommits releasedCommits() {
+        return releases;
     }
 
     @Override

@@ -86,7 +86,6 @@ public final class SemiSyncRelease {
                 semiSync.replicaEnabled(),
                 semiSync.replicaActive(),
                 semiSync.priority(),
-                semiSync.isLossless(),
-                semiSync.stopCount());
+                semiSync.isLossless());
     }
 }

@@ -75,7 +75,7 @@ class SemiSyncBalanceTest {
 
     private static SemiSync primarySemiSync(int clients, int waitingSessions) {
         return new SemiSync(
-                true, true, true, Duration.ofHours(1), 1, true, clients, waitingSessions, false, false, 0, false, 0);
+                true, true, true, Duration.ofHours(1), 1, true, clients, waitingSessions, false, false, 0, false);
     }
 
     @Test
