@@ -5,6 +5,7 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -69,6 +70,11 @@ class FenceRepairTest {
 
     private Reconciler newReconciler(Duration fenceEnforcementPeriod) {
         ServerGateways currentServers = new ServerGateways() {
+            @Override
+            public ReleasedCommits releasedCommits() {
+                return servers.releasedCommits();
+            }
+
             @Override
             public ServerGateway forProbing(InstanceKey key) {
                 return servers.forProbing(key);

@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
+import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -58,6 +59,11 @@ class ProberManagerTest {
 
     private ServerGateways gateways() {
         return new ServerGateways() {
+            @Override
+            public ReleasedCommits releasedCommits() {
+                throw new AssertionError("a prober fences no server");
+            }
+
             @Override
             public ServerGateway forProbing(InstanceKey key) {
                 return gateway(key);

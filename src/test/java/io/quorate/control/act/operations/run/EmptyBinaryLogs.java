@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -26,6 +27,11 @@ public interface EmptyBinaryLogs extends BinaryLogs.Writer {
 
     @Override
     default void replay(BinlogCoordinates from, Predicate<RawEvent> reader) {
+        throw new AssertionError("unexpected binary log replay");
+    }
+
+    @Override
+    default void replayAfter(MariaDbGtidSet position, Predicate<RawEvent> reader) {
         throw new AssertionError("unexpected binary log replay");
     }
 
