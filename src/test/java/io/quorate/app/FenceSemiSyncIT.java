@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlFixture;
-import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.app.cluster.SmallDisk;
@@ -17,6 +16,7 @@ import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
 import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.ReleasedCommits;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -253,7 +253,15 @@ class RewindTest {
             }
             sim.sleep(Duration.ofSeconds(1));
             sim.faults().endOutage("db1");
-            sim.sleep(Duration.ofSeconds(30));
+            sim.await(
+                    "the fence",
+                    () -> sim.state()
+                            .recoveries()
+                            .serverStatuses()
+                            .of(oldPrimary.key())
+                            .filter(status -> status.state() == ServerStatus.State.FENCED)
+                            .isPresent());
+            sim.sleep(Duration.ofSeconds(7));
             if (sequel == Sequel.ENABLED_AGAIN_AND_RESTARTED_AFTER_THE_FENCE) {
                 sim.faults().kill("db1");
                 restartOldPrimary();

@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TableName;
+import io.quorate.model.health.ReleasedCommits;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -47,7 +47,7 @@ public final class IncompleteDataTags {
                         .forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
-                LosslessEndTags.deleteRefuted(readModel.view()).forEach(log::propose);
+                losslessEnds.changes(readModel.view()).forEach(log::propose);
                 proxyTags
                         .changes(readModel.view().clusters(), readModel.proxies())
                         .forEach(log::propose);

@@ -1,6 +1,5 @@
 package io.quorate.health.readiness;
 
-import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -9,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.health.ReleasedCommits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,21 +51,29 @@ public record LosslessEndTags(ReleasedCommits releases, Consumer<Set<InstanceKey
     }
 
     /** For the leader. */
-    static List<MetadataChange> deleteRefuted(FleetView fleet) {
+    List<MetadataChange> changes(FleetView fleet) {
         return fleet.state().recoveries().serverStatuses().all().stream()
                 .filter(status -> status.state() == ServerStatus.State.FENCED)
-                .flatMap(status -> fleet.member(status.key()).filter(member -> isRefuted(member, status)).stream())
-                .<MetadataChange>map(member -> new MetadataChange.DeleteTag(member.key(), LosslessEnd.TAG))
+                .flatMap(status -> fleet.member(status.key()).flatMap(member -> change(member, status)).stream())
                 .toList();
     }
 
-    /** The fence itself suspends semi-sync for a moment, so only a later probe counts. */
-    private static boolean isRefuted(Member server, ServerStatus status) {
+    /** The fence itself suspends semi-sync for a moment, so only a later probe refutes the tag. */
+    private Optional<MetadataChange> change(Member server, ServerStatus status) {
+        LosslessEnd stored = LosslessEnd.of(server).orElse(null);
+        if (stored == null) {
+            return Optional.empty();
+        }
+        LosslessEnd end = withReleases(server.key(), stored).orElse(stored);
         Instant probedAt = server.observation().lastSeen().orElse(Instant.MIN);
-        return LosslessEnd.of(server)
-                .filter(end -> (probedAt.isAfter(status.since()) && end.isRefutedBy(server.observation()))
-                        || (probedAt.isAfter(status.since().plus(RECORDING_TIME))
-                                && end.hasUnexplainedCommits(server.observation())))
-                .isPresent();
+        boolean isUnexplained = end.hasUnexplainedCommits(server.observation());
+        if ((probedAt.isAfter(status.since()) && end.isRefutedBy(server.observation()))
+                || (probedAt.isAfter(status.since().plus(RECORDING_TIME)) && isUnexplained)) {
+            return Optional.of(new MetadataChange.DeleteTag(server.key(), LosslessEnd.TAG));
+        }
+        return isUnexplained && !end.needsRelease()
+                ? Optional.of(new MetadataChange.PutTag(
+                        server.key(), LosslessEnd.TAG, end.needingRelease().toTag()))
+                : Optional.empty();
     }
 }

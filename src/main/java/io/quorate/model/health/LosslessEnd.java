@@ -28,13 +28,15 @@ import java.util.stream.Stream;
  * @param successorsGtids what the successor had at its promotion; empty until the failover has shown that these include
  *     every acknowledged commit
  * @param releasedGtids the primary's GTID set after a fence, if only fences have ended commits that the successor lacks
+ * @param needsRelease whether a probe has found errant transactions before any restart, so that a later restart proves nothing
  */
 public record LosslessEnd(
         String binlogFile,
         Instant probedAt,
         Optional<BinlogCoordinates> replicatedUpTo,
         Optional<GtidSet> successorsGtids,
-        Optional<GtidSet> releasedGtids) {
+        Optional<GtidSet> releasedGtids,
+        boolean needsRelease) {
 
     public static final String TAG = ReservedTags.LOSSLESS_UNTIL;
 
@@ -53,7 +55,8 @@ public record LosslessEnd(
                             .map(file -> BinlogCoordinates.binary(
                                     file, Long.parseLong(fields.getOrDefault("replicatedPosition", "")))),
                     Optional.ofNullable(fields.get("gtids")).flatMap(GtidSet::tryParse),
-                    Optional.ofNullable(fields.get("released")).flatMap(GtidSet::tryParse)));
+                    Optional.ofNullable(fields.get("released")).flatMap(GtidSet::tryParse),
+                    Boolean.parseBoolean(fields.get("needsRelease"))));
         } catch (IllegalArgumentException | DateTimeException e) {
             return Optional.empty();
         }
@@ -70,6 +73,7 @@ public record LosslessEnd(
         });
         successorsGtids.ifPresent(gtids -> fields.put("gtids", gtids.toLine()));
         releasedGtids.ifPresent(gtids -> fields.put("released", gtids.toLine()));
+        fields.put("needsRelease", needsRelease);
         return TagFields.format(fields);
     }
 
@@ -79,8 +83,14 @@ public record LosslessEnd(
      */
     public LosslessEnd withRelease(GtidSet committedBefore, GtidSet after) {
         return isAccountedFor(committedBefore) && !isAccountedFor(after)
-                ? new LosslessEnd(binlogFile, probedAt, replicatedUpTo, successorsGtids, Optional.of(after))
+                ? new LosslessEnd(
+                        binlogFile, probedAt, replicatedUpTo, successorsGtids, Optional.of(after), needsRelease)
                 : this;
+    }
+
+    public LosslessEnd needingRelease() {
+        return new LosslessEnd(
+                binlogFile, probedAt, replicatedUpTo, successorsGtids, releasedGtids, /* needsRelease= */ true);
     }
 
     private boolean isAccountedFor(GtidSet transactions) {
@@ -117,8 +127,14 @@ public record LosslessEnd(
      * may have taken writes without semi-sync.
      */
     private boolean covers(GtidSet transactions, Observation returned, Optional<BinlogStart> firstStart) {
-        return (hasKeptRunning(returned) ? releasedGtids : firstStart.map(BinlogStart::previousGtids))
-                .filter(waited -> waited.getClass() == transactions.getClass() && waited.contains(transactions))
+        boolean wereReleased = includes(releasedGtids, transactions);
+        return hasKeptRunning(returned)
+                ? wereReleased
+                : (wereReleased || !needsRelease) && includes(firstStart.map(BinlogStart::previousGtids), transactions);
+    }
+
+    private static boolean includes(Optional<GtidSet> set, GtidSet transactions) {
+        return set.filter(gtids -> gtids.getClass() == transactions.getClass() && gtids.contains(transactions))
                 .isPresent();
     }
 

@@ -17,13 +17,14 @@ class LosslessEndTest {
     @Test
     void theStoredFormKeepsEveryField() {
         String tag =
-                "file:a%3Bb.000007;probed:2026-01-01T00:00:00Z;replicatedFile:a%3Bb.000006;replicatedPosition:157;gtids:0-1-9;released:0-1-11";
+                "file:a%3Bb.000007;probed:2026-01-01T00:00:00Z;replicatedFile:a%3Bb.000006;replicatedPosition:157;gtids:0-1-9;released:0-1-11;needsRelease:true";
         LosslessEnd end = new LosslessEnd(
                 "a;b.000007",
                 PROBED_AT,
                 Optional.of(BinlogCoordinates.binary("a;b.000006", 157)),
                 Optional.of(GtidSet.parse("0-1-9")),
-                Optional.of(GtidSet.parse("0-1-11")));
+                Optional.of(GtidSet.parse("0-1-11")),
+                true);
 
         assertThat(LosslessEnd.parse(tag)).contains(end);
         assertThat(end.toTag()).isEqualTo(tag);
@@ -31,8 +32,8 @@ class LosslessEndTest {
 
     @Test
     void aRecordWithoutAVerdictStaysSo() {
-        LosslessEnd end =
-                new LosslessEnd("binlog.000007", PROBED_AT, Optional.empty(), Optional.empty(), Optional.empty());
+        LosslessEnd end = new LosslessEnd(
+                "binlog.000007", PROBED_AT, Optional.empty(), Optional.empty(), Optional.empty(), false);
 
         assertThat(LosslessEnd.parse(end.toTag())).contains(end);
     }
@@ -45,8 +46,8 @@ class LosslessEndTest {
 
     @Test
     void aReleaseCountsOnlyIfEveryEarlierCommitIsAccountedFor() {
-        LosslessEnd end =
-                new LosslessEnd("binlog.000007", PROBED_AT, Optional.empty(), Optional.of(gtids(9)), Optional.empty());
+        LosslessEnd end = new LosslessEnd(
+                "binlog.000007", PROBED_AT, Optional.empty(), Optional.of(gtids(9)), Optional.empty(), false);
         LosslessEnd released = end.withRelease(gtids(8), gtids(11));
 
         assertThat(end.withRelease(gtids(10), gtids(11))).isEqualTo(end);

@@ -5,7 +5,6 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
-import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -35,6 +34,7 @@ import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.health.ReleasedCommits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.health.ReleasedCommits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.ReleasedCommits;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.health.ReleasedCommits;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

@@ -101,7 +101,8 @@ public final class PromotionChanges {
                 .filter(coordinates -> !coordinates.isEmpty())
                 .max(Comparator.naturalOrder());
         return lastBinlogFile(server)
-                .map(file -> new LosslessEnd(file, probedAt, replicatedUpTo, held, Optional.empty()));
+                .map(file -> new LosslessEnd(
+                        file, probedAt, replicatedUpTo, held, Optional.empty(), /* needsRelease= */ false));
     }
 
     /** Hung commits block the query for the primary's own position. */

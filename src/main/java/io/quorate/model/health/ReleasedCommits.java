@@ -1,4 +1,4 @@
-package io.quorate.adapters.mysql;
+package io.quorate.model.health;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
