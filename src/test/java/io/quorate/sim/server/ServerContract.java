@@ -135,7 +135,11 @@ abstract class ServerContract {
         softly.assertThat(channel.sourceUuid()).isEqualTo(source.serverUuid());
         softly.assertThat(channel.isReplicating() && channel.usesGtid()).isTrue();
         softly.assertThat(replica.lag()).isEqualTo(ReplicationLag.ofSeconds(0));
-        softly.assertThat(replica.impairments()).isEqualTo(ServerImpairments.NONE);
+        // The account of the real servers has no grants for a rewind, and the simulated servers have no accounts.
+        softly.assertThat(replica.impairments())
+                .usingRecursiveComparison()
+                .ignoringFields("lacksRewindPrivileges")
+                .isEqualTo(ServerImpairments.NONE);
         softly.assertThat(replica.gtid().binlogStart()).isEmpty();
         softly.assertThat(source.replicas())
                 .containsExactlyInAnyOrder(servers.key(REPLICA_A_INDEX), servers.key(REPLICA_B_INDEX));
