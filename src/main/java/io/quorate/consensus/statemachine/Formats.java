@@ -24,8 +24,10 @@ public final class Formats {
 
     public static final int V7 = 7;
 
+    public static final int V8 = 8;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V7;
+    public static final int CURRENT = V8;
 
     private Formats() {}
 
