@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param registeredRule a registered promotion rule that has not expired
  * @param advertisedHost the host name that replicas should use for this server; empty to use the host of the server's
  *     key
+ * @param losslessEnd present for a failed lossless primary that has not rejoined
  */
 public record Annotations(
         Optional<Downtime> downtime,
@@ -24,10 +25,17 @@ public record Annotations(
         Optional<Maintenance> maintenance,
         Optional<PromotionRule> registeredRule,
         SortedMap<String, String> tags,
-        String advertisedHost) {
+        String advertisedHost,
+        Optional<LosslessEnd> losslessEnd) {
 
     public static final Annotations NONE = new Annotations(
-            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), "");
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            new TreeMap<>(),
+            "",
+            Optional.empty());
 
     public Annotations {
         tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
@@ -37,7 +45,8 @@ public record Annotations(
     public Annotations withTag(String name, Optional<String> value) {
         SortedMap<String, String> changed = new TreeMap<>(tags);
         changed.compute(name, (key, oldValue) -> value.orElse(null));
-        return new Annotations(downtime, clusterDowntime, maintenance, registeredRule, changed, advertisedHost);
+        return new Annotations(
+                downtime, clusterDowntime, maintenance, registeredRule, changed, advertisedHost, losslessEnd);
     }
 
     /** The server's own active downtime, or else its cluster's. */

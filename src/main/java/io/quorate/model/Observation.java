@@ -21,8 +21,6 @@ import java.util.Optional;
  * @param observer the node that made the latest probe; empty for this node
  * @param multiSource present if the server replicates from several clusters; {@code instance} then holds only the part
  *     that belongs to one cluster
- * @param knownRunningAt the end of this node's earliest probe since which the server has certainly not restarted; empty if
- *     only the last successful probe shows that
  */
 public record Observation(
         InstanceKey key,
@@ -37,7 +35,7 @@ public record Observation(
         Duration latency,
         Optional<String> observer,
         Optional<MultiSource> multiSource,
-        Optional<Instant> knownRunningAt) {
+        Continuity continuity) {
 
     /**
      * The data that a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
@@ -72,7 +70,7 @@ public record Observation(
                 latency,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Continuity.NONE);
     }
 
     /** The same result, attributed to another node. */
@@ -90,7 +88,7 @@ public record Observation(
                 latency,
                 Optional.of(node),
                 multiSource,
-                Optional.empty());
+                Continuity.NONE);
     }
 
     /** Returns the observation of a server that is known only by name and was never probed. */
@@ -124,11 +122,7 @@ public record Observation(
                 Duration.between(startedAt, endedAt),
                 Optional.empty(),
                 Optional.empty(),
-                observer.isEmpty()
-                                && instance.filter(earlier -> Restarts.isSameProcess(earlier, newInstance))
-                                        .isPresent()
-                        ? knownRunningAt.or(() -> lastSeen.map(time -> time.plus(latency)))
-                        : Optional.empty());
+                Continuity.afterSuccess(this, newInstance, startedAt));
     }
 
     /** Returns the observation after a failed probe or ping. */
@@ -146,7 +140,7 @@ public record Observation(
                 latency,
                 Optional.empty(),
                 multiSource,
-                knownRunningAt);
+                Continuity.afterFailure(this, cause, startedAt));
     }
 
     public Observation withInstance(Instance newInstance) {
@@ -163,7 +157,7 @@ public record Observation(
                 latency,
                 observer,
                 multiSource,
-                knownRunningAt);
+                continuity);
     }
 
     /**
@@ -184,7 +178,7 @@ public record Observation(
                 latency,
                 observer,
                 fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster)),
-                knownRunningAt);
+                continuity);
     }
 
     /** The last successful probe with all channels and all GTIDs. */
@@ -227,7 +221,7 @@ public record Observation(
                 latency,
                 observer,
                 multiSource,
-                knownRunningAt);
+                continuity);
     }
 
     /** Records the start of a probe. */
@@ -245,7 +239,7 @@ public record Observation(
                 latency,
                 observer,
                 multiSource,
-                knownRunningAt);
+                continuity);
     }
 
     /** Whether a probe has started since the latest one ended. */

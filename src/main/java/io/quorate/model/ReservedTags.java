@@ -16,7 +16,7 @@ public final class ReservedTags {
     /** Marks a primary that a node without a quorum has set read-only. */
     public static final String ISOLATION_FENCE = "isolation-fence";
 
-    /** Set on a failed primary whose commits waited for replicas up to its failure. */
+    /** Occurs only in stores up to log format 7, on a failed primary. It proves nothing, and is removed at the rejoin. */
     public static final String LOSSLESS_UNTIL = "lossless-until";
 
     /** Marks a replica whose I/O thread Quorate stops and starts. */

@@ -29,6 +29,7 @@ public final class Restarts {
     /** Whether two probes prove that the server has been running since before the given time. */
     public static boolean wasRunningAt(Observation observation, Instant moment) {
         return observation
+                .continuity()
                 .knownRunningAt()
                 .filter(time -> !time.isAfter(moment))
                 .isPresent();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.Acknowledgers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ class RewindIT {
     private void start(ServerDistribution distribution, String durability) {
         fixture = FailoverFixture.start(
                 distribution,
-                builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)),
+                builder -> builder.behindStallableLinks().replicas(2).with(LosslessSemiSync.options(distribution)),
                 Map.of(
                         "Durability",
                         durability,
@@ -102,16 +103,21 @@ class RewindIT {
                         .isPresent());
         fixture.load().stop();
         fixture.awaitProbeRounds(2);
-        fixture.servers().replicas().forEach(FailoverFixture::stopIoThread);
+        StallableLink link = oldPrimary.link().orElseThrow();
+        link.stallOnly("repl");
         CompletableFuture<Void> commit = CompletableFuture.runAsync(
                 () -> oldPrimary.execute("REPLACE INTO app.notes VALUES (1, 'unseen'), (2, 'unseen')"));
         awaitThat("the commit waits")
                 .until(() -> oldPrimary
                         .queryOne("SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
                         .isPresent());
-        SandboxServer successor = failOver();
+        oldPrimary.kill();
+        link.cut();
+        SandboxServer successor =
+                fixture.server(fixture.awaitRecovery().successor().orElseThrow());
         assertThat(commit.handle((result, failure) -> failure).join()).isNotNull();
 
+        link.restore();
         oldPrimary.start();
 
         assertRewound(successor);

@@ -173,7 +173,8 @@ final class TopologyServerSpec {
                         : Optional.empty(),
                 registeredPromotionRule,
                 tags,
-                "");
+                "",
+                Optional.empty());
     }
 
     private Instance instance(Map<InstanceKey, TopologyServerSpec> serversByKey) {

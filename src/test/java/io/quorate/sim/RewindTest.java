@@ -199,9 +199,25 @@ class RewindTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRotationAfterTheLastProbeKeepsTheProof(boolean restarts) {
+    @Test
+    void aRotationBeforeTheCrashKeepsTheProof() {
+        afterFailover(
+                "lossless",
+                "rewind",
+                () -> {},
+                () -> {
+                    oldPrimary.rotateBinlog();
+                    sim.faults().kill("db1");
+                },
+                () -> {
+                    restartOldPrimary();
+
+                    assertRejoins();
+                });
+    }
+
+    @Test
+    void aRotationAfterTheLastProbeKeepsTheProofOfAFence() {
         Runnable rotateAndFail = () -> {
             sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
             oldPrimary.rotateBinlog();
@@ -209,10 +225,6 @@ class RewindTest {
             sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
         };
         afterFailover("lossless", "rewind", () -> {}, rotateAndFail, () -> {
-            if (restarts) {
-                sim.faults().kill("db1");
-                restartOldPrimary();
-            }
             sim.nodeNames().forEach(node -> sim.network().heal(node, "db1"));
             sim.faults().endOutage("db1");
 

@@ -1,9 +1,11 @@
 package io.quorate.adapters.mysql;
 
 import io.quorate.adapters.mysql.binlog.BinlogCopy;
+import io.quorate.adapters.mysql.binlog.LogEndingReader;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.LogEnding;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.List;
@@ -58,6 +60,17 @@ public interface BinaryLogs {
             return !event.isFormatDescription();
         });
         return marksStart.get();
+    }
+
+    /**
+     * How the log ends before a file that a start of the server has begun. Needs the privilege of {@link #replay}.
+     *
+     * @param from the start of an event that precedes the unreplicated transactions
+     */
+    default LogEnding endingBefore(String nextFile, BinlogCoordinates from, GtidSet replicated) throws ServerException {
+        LogEndingReader reader = new LogEndingReader(nextFile, replicated);
+        replay(from, reader);
+        return reader.ending();
     }
 
     /**

@@ -34,7 +34,7 @@ import io.quorate.control.route.proxy.DriverRoutes;
 import io.quorate.control.route.proxy.ProxyKind;
 import io.quorate.control.route.proxy.control.ProxyController;
 import io.quorate.health.readiness.IncompleteDataTags;
-import io.quorate.health.readiness.LosslessEndTags;
+import io.quorate.health.readiness.LosslessEndRecorder;
 import io.quorate.http.auth.CurrentRights;
 import io.quorate.http.auth.UnixGroups;
 import io.quorate.model.Instance;
@@ -214,7 +214,7 @@ public final class ControlPlane {
                 scheduler,
                 dependencies.readModel(),
                 log,
-                new LosslessEndTags(
+                new LosslessEndRecorder(
                         dependencies.services().gateways().releasedCommits(), dependencies.probers()::probeNow));
     }
 

@@ -8,6 +8,7 @@ public sealed interface Change
                 UserChange,
                 RecoveryChange,
                 IntentChange,
+                LosslessEndChange,
                 RestoreChange,
                 HousekeepingChange,
                 KeyValueChange,

@@ -6,6 +6,7 @@ import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import org.pcollections.TreePMap;
  * @param aliasOverrides manual aliases by cluster name
  * @param permanentRules promotion rules that do not expire. A rule in {@code candidates} overrides them until it
  *     expires. Absent while empty, so that nodes without log format 5 can read the snapshot
+ * @param losslessEnds the evidence about failed lossless primaries that have not rejoined. Absent while empty; needs log format 8
  */
 public record ServerMetadata(
         SortedMap<InstanceKey, Downtime> downtimes,
@@ -37,7 +39,8 @@ public record ServerMetadata(
         @JsonProperty("unresolved") SortedMap<InstanceKey, String> hostnameOverrides,
         SortedMap<String, String> aliasOverrides,
         long nextMaintenanceId,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, LosslessEnd> losslessEnds) {
 
     /** A registered promotion rule and when it was last registered. */
     public record Candidate(PromotionRule rule, Instant registeredAt) {}
@@ -50,6 +53,7 @@ public record ServerMetadata(
             TreePMap.empty(),
             TreePMap.empty(),
             1,
+            TreePMap.empty(),
             TreePMap.empty());
 
     public ServerMetadata {
@@ -60,6 +64,7 @@ public record ServerMetadata(
         hostnameOverrides = PersistentCollections.map(hostnameOverrides);
         aliasOverrides = PersistentCollections.map(aliasOverrides);
         permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
+        losslessEnds = PersistentCollections.map(Objects.requireNonNullElse(losslessEnds, TreePMap.empty()));
     }
 
     static <K, V> SortedMap<K, V> plus(SortedMap<K, V> map, K key, V value) {
@@ -84,6 +89,7 @@ public record ServerMetadata(
                 && !maintenances.containsKey(key)
                 && !candidates.containsKey(key)
                 && !permanentRules.containsKey(key)
+                && !losslessEnds.containsKey(key)
                 && !hostnameOverrides.containsKey(key)) {
             return Annotations.NONE;
         }
@@ -95,7 +101,12 @@ public record ServerMetadata(
                         .map(Candidate::rule)
                         .or(() -> Optional.ofNullable(permanentRules.get(key))),
                 serverTags == null ? TreePMap.empty() : serverTags,
-                hostnameOverrides.getOrDefault(key, ""));
+                hostnameOverrides.getOrDefault(key, ""),
+                losslessEndOf(key));
+    }
+
+    public Optional<LosslessEnd> losslessEndOf(InstanceKey server) {
+        return Optional.ofNullable(losslessEnds.get(server));
     }
 
     /** The servers whose metadata differs from that in the earlier state. */
@@ -107,6 +118,7 @@ public record ServerMetadata(
         MapDifference.collectChangedKeys(changedServers, before.permanentRules, permanentRules);
         MapDifference.collectChangedKeys(changedServers, before.tags, tags);
         MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
+        MapDifference.collectChangedKeys(changedServers, before.losslessEnds, losslessEnds);
         return changedServers;
     }
 
@@ -123,7 +135,8 @@ public record ServerMetadata(
                 hostnameOverrides,
                 aliasOverrides,
                 nextId,
-                permanentRules);
+                permanentRules,
+                losslessEnds);
     }
 
     ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
@@ -136,6 +149,12 @@ public record ServerMetadata(
 
     ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
         return edited(draft -> draft.tags = newTags);
+    }
+
+    /** @param end empty to remove the record */
+    ServerMetadata withLosslessEnd(InstanceKey server, Optional<LosslessEnd> end) {
+        return edited(draft -> draft.losslessEnds =
+                end.map(record -> plus(losslessEnds, server, record)).orElseGet(() -> minus(losslessEnds, server)));
     }
 
     ServerMetadata withHostnameOverrides(SortedMap<InstanceKey, String> newOverrides) {
@@ -156,7 +175,8 @@ public record ServerMetadata(
                 hostnameOverrides,
                 aliasOverrides,
                 nextMaintenanceId,
-                permanentRules);
+                permanentRules,
+                losslessEnds);
     }
 
     private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {
@@ -180,7 +200,8 @@ public record ServerMetadata(
                 draft.hostnameOverrides,
                 draft.aliasOverrides,
                 draft.nextMaintenanceId,
-                draft.permanentRules);
+                draft.permanentRules,
+                draft.losslessEnds);
     }
 
     private final class Draft {
@@ -192,5 +213,6 @@ public record ServerMetadata(
         SortedMap<String, String> aliasOverrides = ServerMetadata.this.aliasOverrides;
         long nextMaintenanceId = ServerMetadata.this.nextMaintenanceId;
         SortedMap<InstanceKey, PromotionRule> permanentRules = ServerMetadata.this.permanentRules;
+        SortedMap<InstanceKey, LosslessEnd> losslessEnds = ServerMetadata.this.losslessEnds;
     }
 }

@@ -27,6 +27,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,6 +97,12 @@ public final class StateCodec {
         names.put("drop-server-intent", IntentChange.DropServerIntent.class);
         names.put("drop-required-gtids", IntentChange.DropRequiredGtids.class);
         names.put("report-lost-gtids", IntentChange.ReportLostGtids.class);
+        names.put("record-lossless-end", LosslessEndChange.RecordLosslessEnd.class);
+        names.put("record-successors-gtids", LosslessEndChange.RecordSuccessorsGtids.class);
+        names.put("record-release", LosslessEndChange.RecordRelease.class);
+        names.put("record-survival", LosslessEndChange.RecordSurvival.class);
+        names.put("record-restart", LosslessEndChange.RecordRestart.class);
+        names.put("drop-lossless-end", LosslessEndChange.DropLosslessEnd.class);
         names.put("restore-recoveries", RestoreRecoveries.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveExpired.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);
@@ -141,6 +148,8 @@ public final class StateCodec {
         SimpleModule module = new SimpleModule("instance keys as map keys")
                 .addKeySerializer(InstanceKey.class, new KeyWriter())
                 .addKeyDeserializer(InstanceKey.class, new KeyReader())
+                .addSerializer(GtidSet.class, new GtidSetCodec.Writer())
+                .addDeserializer(GtidSet.class, new GtidSetCodec.Reader())
                 .addSerializer(KeyValues.class, new KeyValuesCodec.Writer())
                 .addDeserializer(KeyValues.class, new KeyValuesCodec.Reader());
         // Tolerate unpaired surrogates, which JSON input or a truncated string may contain.

@@ -3,15 +3,14 @@ package io.quorate.health.findings;
 import io.quorate.base.text.Plurals;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
-import io.quorate.model.BinlogStart;
+import io.quorate.model.Evidence;
 import io.quorate.model.Instance;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.health.LosslessEnd;
 import java.util.List;
-import java.util.Optional;
 
 /** The findings for a returned primary whose errant transactions were provably still waiting for a replica when it failed. */
 final class UnacknowledgedTransactions {
@@ -29,8 +28,7 @@ final class UnacknowledgedTransactions {
                 || facts.topology()
                         .primary()
                         .flatMap(Member::instance)
-                        .filter(primary ->
-                                LosslessEnd.provesUnacknowledged(member, errant, primary, firstStart(member, returned)))
+                        .filter(primary -> LosslessEnd.wereUnacknowledged(member, errant, primary) == Evidence.PROVEN)
                         .isEmpty()) {
             return List.of();
         }
@@ -54,11 +52,5 @@ final class UnacknowledgedTransactions {
                         member,
                         "The failover of " + member.key() + " has lost no acknowledged commit",
                         rebuild));
-    }
-
-    /** A probe does not show whether a start or a rotation has begun an earlier file. */
-    private static Optional<BinlogStart> firstStart(Member member, Instance returned) {
-        return LosslessEnd.of(member)
-                .flatMap(end -> returned.gtid().binlogStart().filter(start -> end.isFollowedBy(start.file())));
     }
 }

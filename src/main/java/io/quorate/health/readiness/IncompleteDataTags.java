@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * Tags each replica that has a replication filter or replicates from a filtered server. The tag records that rows may
  * be missing. It stays after the filter is removed or the replica is moved, until an operator removes it.
  * {@link GapTags} tags replicas that have skipped transactions, and {@link DataErrorTags} those that fail to apply one.
- * The same check runs {@link ReusedGtidTags}, {@link LosslessEndTags} and {@link ProxyTags}.
+ * The same check runs {@link ReusedGtidTags}, {@link LosslessEndRecorder} and {@link ProxyTags}.
  */
 public final class IncompleteDataTags {
 
@@ -26,16 +26,16 @@ public final class IncompleteDataTags {
     private IncompleteDataTags() {}
 
     /**
-     * Starts the periodic check, in which a follower only records its own fences. If a tag cannot be
+     * Starts the periodic check, in which a follower only records evidence about failed primaries. If a tag cannot be
      * committed, it is proposed again after the server's next probe.
      */
     public static void start(
-            Scheduler scheduler, ReadModel readModel, ReplicatedLog log, LosslessEndTags losslessEnds) {
+            Scheduler scheduler, ReadModel readModel, ReplicatedLog log, LosslessEndRecorder losslessEnds) {
         GapTags gapTags = new GapTags();
         ProxyTags proxyTags = new ProxyTags();
         NewlyProbedSelector selector = new NewlyProbedSelector();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
-            losslessEnds.recordReleases(readModel, log);
+            losslessEnds.record(readModel.view(), log);
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())
@@ -47,7 +47,6 @@ public final class IncompleteDataTags {
                         .forEach(log::propose));
                 gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
-                losslessEnds.changes(readModel.view()).forEach(log::propose);
                 proxyTags
                         .changes(readModel.view().clusters(), readModel.proxies())
                         .forEach(log::propose);

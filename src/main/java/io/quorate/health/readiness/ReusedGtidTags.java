@@ -13,9 +13,9 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.health.LosslessEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,8 @@ import java.util.Optional;
 final class ReusedGtidTags {
 
     /** What is known about a failed primary's transactions. It is of no use once that server has rejoined. */
-    private static final List<String> TAGS_OF_FORMER_PRIMARIES = List.of(LostTransactions.INTACT_TAG, LosslessEnd.TAG);
+    private static final List<String> TAGS_OF_FORMER_PRIMARIES =
+            List.of(LostTransactions.INTACT_TAG, ReservedTags.LOSSLESS_UNTIL);
 
     private ReusedGtidTags() {}
 

@@ -67,7 +67,7 @@ public enum Condition {
             ReservedTags.WAS_WRITABLE_TAG,
             LostCommits.TAG,
             LostTransactions.INTACT_TAG,
-            LosslessEnd.TAG,
+            ReservedTags.LOSSLESS_UNTIL,
             RelaxedSyncing.TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,

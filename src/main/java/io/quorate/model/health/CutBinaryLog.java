@@ -1,6 +1,7 @@
 package io.quorate.model.health;
 
 import io.quorate.model.Instance;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;

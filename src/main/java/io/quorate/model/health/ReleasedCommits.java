@@ -6,10 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 
 /** The waiting commits that this node's fences have released after they had disconnected the clients. Thread-safe. */
 public final class ReleasedCommits {
@@ -25,10 +22,6 @@ public final class ReleasedCommits {
     public void add(Release release) {
         releases.removeIf(earlier -> earlier.at().plus(RETENTION).isBefore(release.at()));
         releases.add(release);
-    }
-
-    public SortedSet<InstanceKey> servers() {
-        return releases.stream().map(Release::server).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Oldest first. */

@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.gtid.GtidSet;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -76,6 +77,11 @@ public final class RandomChanges {
                         ? pick(List.of(Instant.MIN, Instant.EPOCH, Instant.MAX))
                         : Instant.ofEpochSecond(1_800_000_000L + random.nextInt(9_000), random.nextInt(1_000_000_000));
             case "Duration" -> Duration.ofSeconds(isEdgeCase ? random.nextLong() : random.nextInt(3_600));
+            case "GtidSet" ->
+                GtidSet.parse(pick(
+                        isEdgeCase
+                                ? List.of("", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5:7")
+                                : List.of("0-1-9", "0-1-11")));
             default -> throw new AssertionError("add a generator for " + type);
         };
     }

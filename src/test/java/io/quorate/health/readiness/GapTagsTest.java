@@ -126,7 +126,8 @@ class GapTagsTest {
                 Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(Map.of(ReplicationGap.TAG, value)),
-                "");
+                "",
+                Optional.empty());
         return gapTags.tagChanges(
                 List.of(Topology.of(
                         topology.name(),

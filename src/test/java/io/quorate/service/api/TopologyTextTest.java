@@ -50,7 +50,8 @@ class TopologyTextTest {
                 Optional.empty(),
                 Optional.empty(),
                 new TreeMap<>(Map.of("role", "backup", "in_service", "")),
-                "");
+                "",
+                Optional.empty());
         Topology topology = Topology.of(
                 "db1:3306",
                 List.of(

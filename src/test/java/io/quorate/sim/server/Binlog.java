@@ -4,8 +4,10 @@ import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinlogEvent;
 import io.quorate.model.BinlogCoordinates;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ final class Binlog {
     /** Includes purged transactions, and those that wait for a semi-sync acknowledgement. */
     final Gtids loggedGtids;
 
+    private final Set<String> filesWithStop = new HashSet<>();
     private int lastFileNumber;
 
     Binlog(Flavor flavor) {
@@ -43,6 +46,14 @@ final class Binlog {
 
     void rotate() {
         addFile(/* marksStart= */ false);
+    }
+
+    void appendStop() {
+        filesWithStop.add(currentFile().name());
+    }
+
+    boolean endsWithStop(String file) {
+        return filesWithStop.contains(file);
     }
 
     void rotateAtStart() {
@@ -73,6 +84,7 @@ final class Binlog {
 
     void reset(int firstFileNumber) {
         files.clear();
+        filesWithStop.clear();
         entries.clear();
         loggedGtids.clear();
         lastFileNumber = firstFileNumber - 1;

@@ -154,7 +154,7 @@ final class Commits {
                 .toList();
     }
 
-    private void fallBackToAsync() {
+    void fallBackToAsync() {
         server.trace("semi-sync falls back to asynchronous replication");
         isSemiSyncActive = false;
         releaseWaitingCommits();
@@ -297,6 +297,13 @@ final class Commits {
         }
         completePendingReadOnly();
         return killedCount;
+    }
+
+    /** {@code KILL QUERY} or {@code max_statement_time}. On MySQL the commits keep waiting. On MariaDB they succeed. */
+    void killWaitingStatements() {
+        if (server.isMariaDb()) {
+            releaseWaitingCommits();
+        }
     }
 
     /** Crash recovery commits every transaction that is in the binary log, even if no replica has received it. */

@@ -37,6 +37,7 @@ public final class SimBinlogEvents {
     private static final int ARTIFICIAL = 0x20;
 
     private static final int QUERY = 2;
+    private static final int STOP = 3;
     private static final int ROTATE = 4;
     private static final int FORMAT_DESCRIPTION = 15;
     private static final int XID = 16;
@@ -70,6 +71,9 @@ public final class SimBinlogEvents {
                 addTransaction(flavor, entry, position, events);
                 position = entry.endCoordinates().position();
             }
+            if (binlog.endsWithStop(file.name())) {
+                events.add(event(STOP, 0, 0, 0, body(0)));
+            }
         }
         return events;
     }
@@ -99,7 +103,7 @@ public final class SimBinlogEvents {
                     .putLong(Long.reverseBytes(uuid.getMostSignificantBits()))
                     .putLong(Long.reverseBytes(uuid.getLeastSignificantBits()))
                     .putLong(id.sequence());
-            events.add(event(GTID, serverId, gtidEnd, 0, gtid));
+            events.add(event(loggedAt, GTID, serverId, gtidEnd, 0, gtid));
             byte[] begin = "BEGIN".getBytes(StandardCharsets.US_ASCII);
             events.add(event(
                     QUERY,

@@ -432,6 +432,29 @@ public final class SimServer {
         endProcess(Status.KILLED);
     }
 
+    /** Ends the waits for semi-sync without a replica. Does nothing unless the server is up. */
+    public void endWaits(WaitEnd way) {
+        network.eventQueue.applyChange(() -> {
+            if (!isUp()) {
+                return;
+            }
+            switch (way) {
+                case KILLED_STATEMENT -> commits.killWaitingStatements();
+                case SEMI_SYNC_DISABLED -> {
+                    commits.setSemiSyncEnabled(false);
+                    commits.setSemiSyncEnabled(true);
+                }
+                case FALLBACK, SHUTDOWN -> commits.fallBackToAsync();
+            }
+        });
+    }
+
+    /** Ends the process as SIGTERM does, after {@link WaitEnd#SHUTDOWN}. */
+    public void finishShutdown() {
+        network.eventQueue.applyChange(storage.binlog::appendStop);
+        kill();
+    }
+
     /** Lets a firewall reject the replicas' new connections, or all of Quorate's, while the process runs. */
     public void setRejecting(boolean replicas, boolean nodes) {
         isRejectingReplicas = replicas;

@@ -4,6 +4,7 @@ package io.quorate.adapters.mysql.binlog;
 final class EventType {
 
     static final int QUERY = 2;
+    static final int STOP = 3;
     static final int ROTATE = 4;
     static final int INT_VARIABLE = 5;
     static final int RAND = 13;

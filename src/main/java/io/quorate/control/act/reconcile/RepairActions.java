@@ -105,6 +105,8 @@ final class RepairActions {
             return converge(converge, memory, lease);
         } else if (repair instanceof ServerRepair.Commit commit) {
             services.tasks().await(services.log().propose(commit.change()));
+        } else if (repair instanceof ServerRepair.ReadRestart read) {
+            return new RestartReader(services, read.server(), read.end()).run(probeNow);
         } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
             return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
         } else if (repair instanceof ServerRepair.MaintainDurability maintain) {

@@ -122,7 +122,7 @@ public record AnalysisSettings(
     }
 
     /** How long probes must keep failing before a recovery starts, if this process has never reached the server. */
-    Duration failureWindowForUnseenServer() {
+    public Duration failureWindowForUnseenServer() {
         return pollPeriod.multipliedBy(3);
     }
 }

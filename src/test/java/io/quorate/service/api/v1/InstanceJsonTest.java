@@ -113,7 +113,8 @@ class InstanceJsonTest {
                 Optional.empty(),
                 Optional.of(PromotionRule.PREFER),
                 new TreeMap<>(),
-                "vip");
+                "vip",
+                Optional.empty());
         Topology topology = Topology.of(
                 "db2:3306",
                 List.of(SampleServers.successfulProbe(SampleServers.primary("db2", ""))),

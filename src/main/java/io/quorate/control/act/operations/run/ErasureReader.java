@@ -1,7 +1,5 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.BinaryLogFile;
-import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -17,13 +15,12 @@ import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
-import io.quorate.model.BinlogStart;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.model.health.LosslessEnd;
 import io.quorate.model.rewind.Reversibility;
 import java.util.List;
 import java.util.Optional;
@@ -115,25 +112,10 @@ record ErasureReader(
                         facts.source()
                                 .flatMap(source -> source.gtid().executed())
                                 .orElseThrow(),
-                        end.flatMap(LosslessEnd::replicatedUpTo));
+                        end.flatMap(record -> record.failure().replicatedUpTo()));
         return facts.with(new ErasureFacts.RewindFacts(
                 reversibility,
-                services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server()),
-                end.isPresent() ? readFirstStart(end.get(), gateway.binaryLogs()) : Optional.empty()));
-    }
-
-    /** Empty if a file is missing, because a start may have begun that one. */
-    private static Optional<BinlogStart> readFirstStart(LosslessEnd end, BinaryLogs logs) throws ServerException {
-        List<String> laterFiles = logs.list().stream()
-                .map(BinaryLogFile::name)
-                .dropWhile(file -> !end.isFollowedBy(file))
-                .toList();
-        for (String file : laterFiles) {
-            if (logs.isBegunByStart(file)) {
-                return logs.previousGtids(file).map(gtids -> new BinlogStart(file, gtids));
-            }
-        }
-        return Optional.empty();
+                services.log().state().recoveries().serverStatuses().replicasLeftWith(erasure.server())));
     }
 
     private List<InstanceKey> recipients() {

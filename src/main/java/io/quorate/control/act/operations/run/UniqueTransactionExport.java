@@ -11,10 +11,11 @@ import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.rewind.Reversal;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -72,7 +73,9 @@ record UniqueTransactionExport(
         Instance server = facts.server();
         return facts.context()
                         .member(server.key())
-                        .flatMap(member -> LosslessEnd.of(member).filter(end -> end.continuesOn(member.observation())))
+                        .flatMap(member ->
+                                LosslessEnd.of(member).filter(end -> end.hasKeptRunning(member.observation())))
+                        .filter(end -> SemiSyncVerdict.of(server).guaranteedCount() > 0)
                         .isPresent()
                 ? OptionalLong.of(server.serverId())
                 : OptionalLong.empty();

@@ -15,7 +15,6 @@ import io.quorate.model.SettingRule;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.model.health.LosslessEnd;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -28,6 +27,15 @@ import java.util.Optional;
 final class RejoinRules {
 
     private RejoinRules() {}
+
+    /** Precedes every rejoin, because an erasure would destroy the evidence. */
+    static Optional<ServerRepair> readRestart(ServerFacts facts) {
+        return facts.losslessEnd()
+                .filter(end -> facts.latestValidObservation()
+                        .filter(end::hasUnreadRestart)
+                        .isPresent())
+                .map(end -> new ServerRepair.ReadRestart(facts.key(), end));
+    }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server with an unfinished copy may have lost its data but not its GTIDs, so it must not simply rejoin.
@@ -79,8 +87,7 @@ final class RejoinRules {
                 && server != null
                 && server.version().isMariaDb()
                 && SettingRule.syncsEveryCommit(server.settings())
-                && facts.tag(LosslessEnd.TAG)
-                        .flatMap(LosslessEnd::parse)
+                && facts.losslessEnd()
                         .filter(end -> end.isFollowedBy(
                                 server.binaryLog().coordinates().file()))
                         .isPresent();
@@ -129,7 +136,7 @@ final class RejoinRules {
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
         if (!isUnchangedSinceRecovery(status, failedPrimary, server)
                 || isAnotherServer(facts, server)
-                || (rejoinMode == RejoinMode.REWIND && awaitsProof(facts, observation, primary))
+                || (rejoinMode == RejoinMode.REWIND && awaitsProof(facts, status, observation, primary))
                 || isStillTheSourceOf(facts, status.primary())
                 // A downtime that is older than a takeover was usually begun for it.
                 || (isUnfinishedTakeover
@@ -152,15 +159,16 @@ final class RejoinRules {
     }
 
     /**
-     * The gate would refuse the rewind for good, although the server's former replicas may be about to rejoin, or its fence may
-     * be about to be recorded.
+     * The gate would refuse the rewind for good, although the server's former replicas may be about to rejoin, or the evidence
+     * about its commits may be about to be recorded.
      */
-    private static boolean awaitsProof(ServerFacts facts, Observation observation, Optional<Member> primary) {
-        boolean awaitsFence = facts.tag(LosslessEnd.TAG)
-                .flatMap(LosslessEnd::parse)
-                .filter(end -> end.hasUnexplainedCommits(observation))
+    private static boolean awaitsProof(
+            ServerFacts facts, ServerStatus status, Observation observation, Optional<Member> primary) {
+        boolean awaitsEvidence = facts.losslessEnd()
+                .filter(end -> end.awaitsEvidence(observation, status))
                 .isPresent();
-        return (awaitsFence || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
+        return (awaitsEvidence
+                        || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
                 && primary.filter(member ->
                                 hasAllOf(member, observation.instance().orElseThrow()))
                         .isEmpty();

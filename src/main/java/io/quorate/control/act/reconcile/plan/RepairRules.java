@@ -59,6 +59,7 @@ public final class RepairRules {
         END_ISOLATION_FENCE(Queue.OTHER, Trigger.TIMER),
         CONVERGE(Queue.OTHER, Trigger.TIMER),
         UNDO(Queue.OTHER, Trigger.PROBE),
+        READ_RESTART(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -100,6 +101,7 @@ public final class RepairRules {
             case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
             case CONVERGE -> ConvergenceRule.nextRepair(facts);
             case UNDO -> PrimaryWritesRule.nextRepair(facts);
+            case READ_RESTART -> RejoinRules.readRestart(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

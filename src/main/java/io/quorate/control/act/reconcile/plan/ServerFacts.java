@@ -10,6 +10,7 @@ import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Observation;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
@@ -81,6 +82,10 @@ public record ServerFacts(
 
     Optional<ServerStatus> status() {
         return statuses.of(key);
+    }
+
+    Optional<LosslessEnd> losslessEnd() {
+        return state.metadata().losslessEndOf(key);
     }
 
     Optional<String> tag(String name) {

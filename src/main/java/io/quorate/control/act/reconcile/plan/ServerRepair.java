@@ -4,6 +4,7 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
@@ -80,6 +81,9 @@ public sealed interface ServerRepair {
             return intent.server(key).orElseThrow();
         }
     }
+
+    /** Records how a failed primary's binary log ends before its restart. Changes no server. */
+    record ReadRestart(InstanceKey server, LosslessEnd end) implements ServerRepair {}
 
     /** Changes only the replicated state. */
     record Commit(Change change) implements ServerRepair {}

@@ -5,6 +5,10 @@ import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
 import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerAliasKeys;
+import io.quorate.consensus.statemachine.LosslessEndChange;
+import io.quorate.consensus.statemachine.LosslessEndChange.DropLosslessEnd;
+import io.quorate.consensus.statemachine.LosslessEndChange.RecordLosslessEnd;
+import io.quorate.consensus.statemachine.LosslessEndChange.RecordSuccessorsGtids;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.MetadataChange.BeginDowntime;
 import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
@@ -18,13 +22,14 @@ import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.health.ObservedDeath;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.RequiredGtids;
@@ -63,29 +68,35 @@ public final class PromotionChanges {
         List<Change> changes = new ArrayList<>(forTakeover(successor, held, services));
         changes.addAll(
                 downtimes(List.of(request.failure().key()), services.tasks().instant()));
-        request.topology()
-                .member(request.failure().key())
-                .flatMap(this::recordLosslessEnd)
-                .ifPresent(changes::add);
+        losslessEndChange(services).ifPresent(changes::add);
         return changes;
     }
 
-    /** For a failover that has shown the successor's transactions to include every acknowledged commit. */
-    public List<Change> forProvenFailover(GtidSet held) {
-        InstanceKey failed = request.failure().key();
-        return request.topology().member(failed).flatMap(member -> losslessEnd(member, Optional.of(held))).stream()
-                .<Change>map(end -> new MetadataChange.PutTag(failed, LosslessEnd.TAG, end.toTag()))
+    /** For a failover that has shown the successor's transactions to include every commit that a replica has acknowledged. */
+    public List<Change> forProvenFailover(GtidSet held, RecoveryServices services) {
+        return losslessEndChange(services).filter(RecordLosslessEnd.class::isInstance).stream()
+                .<Change>map(record -> new RecordSuccessorsGtids(record.server(), record.recoveryUid(), held))
                 .toList();
     }
 
-    private Optional<Change> recordLosslessEnd(Member failed) {
-        return losslessEnd(failed, Optional.empty())
-                .<Change>map(end -> new MetadataChange.PutTag(failed.key(), LosslessEnd.TAG, end.toTag()))
-                .or(() -> LosslessEnd.of(failed)
-                        .map(outdated -> new MetadataChange.DeleteTag(failed.key(), LosslessEnd.TAG)));
+    /** Without the guarantee, the record of an earlier failure must not pass for this one. */
+    private Optional<LosslessEndChange> losslessEndChange(RecoveryServices services) {
+        InstanceKey failed = request.failure().key();
+        if (!services.log().supports(Formats.V8)) {
+            return Optional.empty();
+        }
+        return request.topology()
+                .member(failed)
+                .flatMap(member -> losslessFailure(member, services))
+                .<LosslessEndChange>map(failure -> new RecordLosslessEnd(failed, request.uid(), failure))
+                .or(() -> services.log()
+                        .state()
+                        .metadata()
+                        .losslessEndOf(failed)
+                        .map(outdated -> new DropLosslessEnd(failed, outdated.recoveryUid())));
     }
 
-    private Optional<LosslessEnd> losslessEnd(Member failed, Optional<GtidSet> held) {
+    private Optional<LosslessEnd.Failure> losslessFailure(Member failed, RecoveryServices services) {
         Instance server = failed.instance().orElse(null);
         Instant probedAt = failed.observation().lastSeen().orElse(null);
         if (server == null
@@ -101,8 +112,16 @@ public final class PromotionChanges {
                 .filter(coordinates -> !coordinates.isEmpty())
                 .max(Comparator.naturalOrder());
         return lastBinlogFile(server)
-                .map(file -> new LosslessEnd(
-                        file, probedAt, replicatedUpTo, held, Optional.empty(), /* needsRelease= */ false));
+                .map(file -> new LosslessEnd.Failure(file, probedAt, replicatedUpTo, observedDeath(services)));
+    }
+
+    /** See {@link ObservedDeath}. */
+    public Optional<Instant> observedDeath(RecoveryServices services) {
+        FailureSummary failure = request.failure();
+        return ObservedDeath.of(
+                request.topology(),
+                failure.key(),
+                services.policies().of(failure.clusterName()).analysis().failureWindowForUnseenServer());
     }
 
     /** Hung commits block the query for the primary's own position. */

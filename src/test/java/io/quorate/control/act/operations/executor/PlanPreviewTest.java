@@ -36,7 +36,13 @@ class PlanPreviewTest {
     @Test
     void showsTheAdvertisedHostNameOfTheSource() {
         Annotations advertisedHostAnnotations = new Annotations(
-                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), "db1.vip");
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                new TreeMap<>(),
+                "db1.vip",
+                Optional.empty());
         Topology topologyWithAdvertisedHost = Topology.of(
                 topology.name(),
                 topology.members().stream().map(Member::observation).toList(),

@@ -74,7 +74,8 @@ final class RealRecovery implements AutoCloseable {
                 Optional.empty(),
                 Optional.of(PromotionRule.PREFER),
                 new TreeMap<>(),
-                "");
+                "",
+                Optional.empty());
         return Topology.of(
                 primary.key().toString(),
                 observations,

@@ -1,7 +1,6 @@
 package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.model.BinlogStart;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -45,12 +44,8 @@ public record ErasureFacts(
 
     /**
      * @param replicasLeftBehind the server's former replicas, which may have received its errant transactions
-     * @param startAfterFailure the binary log file that a lossless primary began at its first start after its failure
      */
-    public record RewindFacts(
-            Reversibility reversibility,
-            List<InstanceKey> replicasLeftBehind,
-            Optional<BinlogStart> startAfterFailure) {}
+    public record RewindFacts(Reversibility reversibility, List<InstanceKey> replicasLeftBehind) {}
 
     public Optional<Reversal> reversal() {
         return rewind.map(RewindFacts::reversibility)

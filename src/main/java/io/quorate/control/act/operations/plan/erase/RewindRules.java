@@ -4,9 +4,10 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.move.RejoinChecks;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.model.Evidence;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.health.LosslessEnd;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
 import java.util.ArrayList;
@@ -96,11 +97,11 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
 
     private boolean wereNeverAcknowledged() {
         return UniqueTransactions.of(planned)
-                .filter(unique -> LosslessEnd.provesUnacknowledged(
-                        planned.member(),
-                        unique.gtids(),
-                        planned.source().orElseThrow(),
-                        planned.rewind().orElseThrow().startAfterFailure()))
+                .filter(unique -> LosslessEnd.wereUnacknowledged(
+                                planned.member(),
+                                unique.gtids(),
+                                planned.source().orElseThrow())
+                        == Evidence.PROVEN)
                 .isPresent();
     }
 

@@ -410,8 +410,8 @@ public final class PrimaryFailover implements Procedure {
         candidate
                 .executedGtids
                 .filter(held -> interruption.isEmpty() && losses.rulesOutLoss(state.measurement))
-                .ifPresent(held ->
-                        context.propose(new PromotionChanges(request, context.policy()).forProvenFailover(held)));
+                .ifPresent(held -> context.propose(
+                        new PromotionChanges(request, context.policy()).forProvenFailover(held, context.services())));
         return new ProcedureResult(
                 repointResult
                         .result()

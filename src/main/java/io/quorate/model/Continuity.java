@@ -1,0 +1,53 @@
+package io.quorate.model;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What only this node's own consecutive probes of a server can show.
+ *
+ * @param knownRunningAt the end of the earliest probe since which the server has certainly not restarted; empty if only the
+ *     last successful probe shows that
+ * @param refusedSince the start of the current series of failures, if a closed or refused connection began it. Empty after a
+ *     timeout, because the server may have kept running for any time
+ * @param sourceLostAt the start of the first probe that showed the I/O thread's current connection error; empty unless the thread
+ *     was running or connecting, without that error, at the probe before
+ */
+public record Continuity(
+        Optional<Instant> knownRunningAt, Optional<Instant> refusedSince, Optional<Instant> sourceLostAt) {
+
+    static final Continuity NONE = new Continuity(Optional.empty(), Optional.empty(), Optional.empty());
+
+    static Continuity afterSuccess(Observation before, Instance server, Instant startedAt) {
+        boolean isSameProcess = before.observer().isEmpty()
+                && before.instance()
+                        .filter(earlier -> Restarts.isSameProcess(earlier, server))
+                        .isPresent();
+        Optional<Instant> runningAt = isSameProcess
+                ? before.continuity().knownRunningAt.or(() -> before.lastSeen().map(at -> at.plus(before.latency())))
+                : Optional.empty();
+        return new Continuity(runningAt, Optional.empty(), sourceLostAt(before, server, startedAt));
+    }
+
+    static Continuity afterFailure(Observation before, ProbeFailure cause, Instant startedAt) {
+        Continuity known = before.continuity();
+        Optional<Instant> refusedSince = before.isLastCheckValid()
+                ? Optional.of(startedAt).filter(at -> cause.kind() == ProbeFailure.Kind.REFUSED)
+                : known.refusedSince;
+        return new Continuity(known.knownRunningAt, refusedSince, known.sourceLostAt);
+    }
+
+    private static Optional<Instant> sourceLostAt(Observation before, Instance server, Instant startedAt) {
+        if (server.channel().filter(Continuity::hasLostSource).isEmpty()) {
+            return Optional.empty();
+        }
+        return before.channel()
+                .flatMap(earlier -> hasLostSource(earlier)
+                        ? before.continuity().sourceLostAt
+                        : Optional.of(startedAt).filter(at -> earlier.ioThread() != ThreadState.STOPPED));
+    }
+
+    private static boolean hasLostSource(ReplicationChannel channel) {
+        return !channel.ioThread().isRunning() && channel.ioError().isLostConnection();
+    }
+}
