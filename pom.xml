@@ -559,6 +559,7 @@
         <targetPath>io/quorate/setup</targetPath>
         <includes>
           <include>haproxy-hold.lua</include>
+          <include>quorate-stop.conf</include>
           <include>quorate-recommended.conf.json</include>
         </includes>
       </resource>

@@ -3,11 +3,14 @@ package io.quorate.setup.prepare;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** The option files for the servers' {@code conf.d} folders. */
@@ -15,6 +18,9 @@ record OptionFiles(Path folder, List<InstanceKey> servers) {
 
     /** A server reads a folder in alphabetical order, and the last value counts. */
     static final String INSTALLED_NAME = "zz-quorate.cnf";
+
+    /** The systemd drop-in that keeps a shutdown from reporting waiting commits as successful. */
+    private static final String STOP_GUARD = "quorate-stop.conf";
 
     /** Also true for the name that earlier manuals gave. */
     static boolean isInstalledCopy(String path) {
@@ -51,6 +57,16 @@ record OptionFiles(Path folder, List<InstanceKey> servers) {
         return value.matches("[\\w./:-]+")
                 ? value
                 : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+    }
+
+    Path stopGuard() {
+        return folder.resolve(STOP_GUARD);
+    }
+
+    void writeStopGuard() throws IOException {
+        try (InputStream shipped = OptionFiles.class.getResourceAsStream("/io/quorate/setup/" + STOP_GUARD)) {
+            Files.copy(Objects.requireNonNull(shipped), stopGuard(), StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     void write(InstanceKey key, Map<String, String> options) throws IOException {

@@ -218,6 +218,9 @@ public final class Preparation {
                         "    If its my.cnf has no !includedir line, add \"!includedir /etc/my.cnf.d\" to the end, and use that folder.");
             }
         }
+        if (goal.needsDurability() && plan.needs(Remedy.OPTION_FILE)) {
+            writeStopGuard();
+        }
         plan.lacks.stream()
                 .filter(lack -> lack.remedy() == Remedy.OPERATOR)
                 .forEach(lack -> out.println("  " + lack.server() + ": " + lack.text()));
@@ -227,6 +230,19 @@ public final class Preparation {
                     + " primary after a takeover.");
         }
         return Outcome.INCOMPLETE;
+    }
+
+    private void writeStopGuard() throws Failure {
+        try {
+            optionFiles.writeStopGuard();
+        } catch (IOException e) {
+            throw new Failure(
+                    List.of("cannot write " + optionFiles.stopGuard() + ": " + e + "; check --option-files"), REPEAT);
+        }
+        out.println("  Each server: copy " + optionFiles.stopGuard()
+                + " to /etc/systemd/system/SERVICE.service.d/, and run systemctl daemon-reload");
+        out.println(
+                "    Without it, stopping a primary that is cut off from its replicas loses the commits that wait.");
     }
 
     private static List<InstanceKey> serversWithOptionFile(PreparationPlan plan) {

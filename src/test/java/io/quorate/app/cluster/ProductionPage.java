@@ -80,6 +80,7 @@ record ProductionPage(ProductionHosts hosts) {
                 .map(statement -> distribution.isMariaDb()
                         ? statement
                                 .replace("mysql.conf.d", "mariadb.conf.d")
+                                .replace("mysql.service", "mariadb.service")
                                 .replace("restart mysql", "restart mariadb")
                         : statement)
                 .toList();
