@@ -8,6 +8,7 @@ import io.quorate.control.act.recovery.plan.converge.NextAction.Wait;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.intent.ServerIntent;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ record ThreadStart(ConvergenceInput input) {
             steps.remove(0);
         }
         boolean isBack = isPreviousSource(source);
+        if (wanted.io() && steps.stream().noneMatch(Step.SetSemiSync.class::isInstance) && needsSemiSyncBack(source)) {
+            steps.add(new Step.SetSemiSync(key, Step.SetSemiSync.Side.REPLICA, true));
+        }
         if (wanted.io() && !isBack && (wanted.sql() || !input.entry().keepsSqlThreadStopped())) {
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
         } else if (wanted.io()) {
@@ -83,6 +87,18 @@ record ThreadStart(ConvergenceInput input) {
             steps.add(awaitReplicating(channel));
         }
         return Run.of(steps, isBack || input.isInRecovery());
+    }
+
+    /** A failover disables semi-sync on each replica that it stops. */
+    private boolean needsSemiSyncBack(InstanceKey source) {
+        SemiSync semiSync = input.server().semiSync();
+        return input.entry().isOfFailover()
+                && input.entry().isRollback()
+                && source.equals(input.wantedSource())
+                && input.policy().durability().isManaged()
+                && semiSync.isAvailable()
+                && !semiSync.replicaEnabled()
+                && input.isRecordedAcknowledger();
     }
 
     private Step awaitReplicating(String channel) {

@@ -82,10 +82,11 @@ final class FreezeSteps {
                     isNonBlocking
                             ? Step.StopReplication.withShortTimeout(candidate.key(), channel, Step.Threads.IO)
                             : new Step.StopReplication(candidate.key(), channel, Step.Threads.IO));
-        } else if (managesAcknowledgers
+        }
+        if (managesAcknowledgers
                 && candidate.instance().semiSync().replicaEnabled()
                 && !ClusterScope.isMultiSource(candidate.instance())) {
-            // An operator may start the replica after its position was read. It must not acknowledge a commit then.
+            // An operator may start the replica before it has been repointed. It must not acknowledge a commit then.
             steps.add(new Step.SetSemiSync(candidate.key(), Step.SetSemiSync.Side.REPLICA, false));
         }
         Step readPositionsStep = new Step.ReadPositions(candidate.key());

@@ -395,7 +395,7 @@ public final class PrimaryFailover implements Procedure {
                         .map(
                                 replica -> "neither " + state.failure.failed() + " nor its semi-sync replica "
                                         + replica + " could be stopped, so " + candidate.key()
-                                        + " may lack acknowledged commits. Stop the old primary, and compare the servers' GTIDs")
+                                        + " may lack acknowledged commits. Kill the old primary with SIGKILL, and compare the servers' GTIDs")
                         .toList());
         losses.addCommitsOfUnstoppedReplicas(
                 state.measurement, state.progress.lostReplicas().keySet());
