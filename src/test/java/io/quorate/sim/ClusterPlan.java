@@ -29,14 +29,16 @@ record ClusterPlan(
 
     private static final int MAX_REPLICAS = 4;
 
-    static ClusterPlan draw(
-            Dice dice, String name, boolean isRecommended, Episode.Mix mix, boolean hasRewindIncidents) {
+    static ClusterPlan draw(Dice dice, String name, boolean isRecommended, Episode.Mix mix, long planSeed) {
         List<Episode> episodes = new ArrayList<>();
         for (int left = mix == Episode.Mix.LONG && dice.oneIn(2) ? 2 : 1; left > 0; left--) {
-            episodes.add(
-                    hasRewindIncidents && dice.oneIn(6)
-                            ? new Episode(Set.of(), Incident.UNACKNOWLEDGED_COMMITS, dice.seed())
-                            : Episode.draw(dice, mix));
+            if (planSeed >= Plan.FIRST_SEED_WITH_ENDED_WAITS && dice.oneIn(6)) {
+                episodes.add(new Episode(Set.of(), Incident.ENDED_WAITS, dice.seed()));
+            } else if (planSeed >= Plan.FIRST_SEED_WITH_REWINDS && dice.oneIn(6)) {
+                episodes.add(new Episode(Set.of(), Incident.UNACKNOWLEDGED_COMMITS, dice.seed()));
+            } else {
+                episodes.add(Episode.draw(dice, mix));
+            }
         }
         Incident first = episodes.get(0).incident();
         int directReplicas = dice.pick(List.of(1, 2, 2, 2, 2, 3, 3, 4));

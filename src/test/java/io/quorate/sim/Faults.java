@@ -9,6 +9,8 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.WaitEnd;
+import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,6 +107,7 @@ public final class Faults {
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
+    private final Set<SimServer> serversWithEndedWaits = new HashSet<>();
     private final Set<SimServer> writableByHand = new HashSet<>();
     private final List<ReplicaFault> replicaFaults = new ArrayList<>();
     private final Map<SimServer, Long> isolationFenceNanos = new HashMap<>();
@@ -199,6 +202,22 @@ public final class Faults {
                                 && otherPeriod.server.name().equals(other)
                                 && otherPeriod.disconnectedHosts.contains(host)))
                 .forEach(other -> simulation.network().heal(host, other));
+    }
+
+    /** Lets the server's waiting commits succeed without a replica, if its flavor does that. */
+    public void endWaits(String host, WaitEnd way) {
+        SimServer server = simulation.server(host);
+        traceFault(server, way + " ends the waits on " + host);
+        simulation.recordCoverage(way);
+        serversWithEndedWaits.add(server);
+        server.endWaits(way);
+    }
+
+    /** Whether the client saw the write succeed only because a fault had ended the waits of that server. */
+    boolean wasEndedWithoutReplica(Write write) {
+        return serversWithEndedWaits.contains(write.server())
+                && write.isAcknowledged()
+                && !write.wasAcknowledgedByReplicas();
     }
 
     /** Cuts a node, and the cluster's servers in that node's data center, off from everything else for a while. */

@@ -32,7 +32,9 @@ enum Incident {
     ROWS_IN_RELAY_LOG(4),
     ERRANT_GTID_RESET(2),
     /** The primary fails while commits wait for replicas, and returns. {@link Plan} chooses this incident. */
-    UNACKNOWLEDGED_COMMITS(0);
+    UNACKNOWLEDGED_COMMITS(0),
+    /** A cut-off primary ends its waits for semi-sync, so that clients see those commits succeed. {@link Plan} chooses this too. */
+    ENDED_WAITS(0);
 
     private final int weight;
 
@@ -74,6 +76,7 @@ enum Incident {
                         dice.oneIn(5) ? "attach" : "rewind",
                         "durability",
                         dice.oneIn(5) ? "unmanaged" : "lossless");
+            case ENDED_WAITS -> Map.of("onReturn", "rewind", "durability", "lossless", "onTooFewReplicas", "block");
             case ROWS_IN_RELAY_LOG, REUSED_GTIDS ->
                 Map.of("onReturn", dice.pick(List.of("attach", "clone", "rebuild")), "durability", "unmanaged");
             case NEW_REPLICA, REBUILT_REPLICA ->
@@ -104,6 +107,7 @@ enum Incident {
             case ROWS_IN_RELAY_LOG -> new ErasureIncidents(stage).keepRowsInRelayLog();
             case ERRANT_GTID_RESET -> new ErasureIncidents(stage).resetErrantGtids();
             case UNACKNOWLEDGED_COMMITS -> new ErasureIncidents(stage).rewindPrimary();
+            case ENDED_WAITS -> new EndedWaitIncidents(stage).cutOffAndEndWaits();
         }
     }
 }

@@ -152,6 +152,7 @@ final class LosslessChecks implements SimRaft.Listener {
                 .skip(earlierWriteCount)
                 .filter(write -> write.isAcknowledged() && cluster.contains(write.server()))
                 .filter(write -> !write.isByAdministrator() && !followsWritableRestart(write))
+                .filter(write -> !sim.faults().wasEndedWithoutReplica(write))
                 .toList();
         Optional<SimServer> primary = cluster.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary())

@@ -32,6 +32,8 @@ record Plan(
     /** Lower seeds keep their plans, because tests and mutants name them. */
     static final long FIRST_SEED_WITH_REWINDS = 3_000_000;
 
+    static final long FIRST_SEED_WITH_ENDED_WAITS = 4_000_000;
+
     static Plan draw(long seed) {
         Dice dice = new Dice(new SplittableRandom(seed));
         Flavor flavor = dice.oneIn(3) ? Flavor.MARIADB : Flavor.MYSQL;
@@ -40,7 +42,7 @@ record Plan(
         int clusterCount = dice.pick(mix == Episode.Mix.LONG ? List.of(1, 1, 1, 1, 2) : List.of(2, 2, 2, 3));
         List<ClusterPlan> clusters = new ArrayList<>();
         for (String name : List.of("a", "b", "c").subList(0, clusterCount)) {
-            clusters.add(ClusterPlan.draw(dice.split(), name, isRecommended, mix, seed >= FIRST_SEED_WITH_REWINDS));
+            clusters.add(ClusterPlan.draw(dice.split(), name, isRecommended, mix, seed));
         }
         Map<HookPoint, Duration> slowHooks = new EnumMap<>(HookPoint.class);
         for (HookPoint point : List.of(HookPoint.PRE_FAILOVER, HookPoint.FENCING, HookPoint.POST_FAILOVER)) {

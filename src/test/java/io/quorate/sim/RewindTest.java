@@ -4,16 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.LosslessEndChange;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.model.Evidence;
+import io.quorate.model.LosslessEnd;
+import io.quorate.model.Member;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.WaitEnd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -244,6 +254,82 @@ class RewindTest {
 
             assertRejoins();
         });
+    }
+
+    private enum Ending {
+        KEEPS_RUNNING,
+        KILLED,
+        SHUT_DOWN
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SHUTDOWN, SHUT_DOWN, REFUTED",
+        "SHUTDOWN, KILLED, UNKNOWN",
+        "SEMI_SYNC_DISABLED, KILLED, UNKNOWN",
+        "SEMI_SYNC_DISABLED, KEEPS_RUNNING, REFUTED",
+        "FALLBACK, KILLED, UNKNOWN",
+        "FALLBACK, KEEPS_RUNNING, UNKNOWN",
+        "KILLED_STATEMENT, KILLED, UNKNOWN"
+    })
+    void commitsWhoseWaitMayHaveEndedAreNotUndone(WaitEnd way, Ending ending, Evidence expected) {
+        afterIsolation(() -> {
+            sim.faults().endWaits("db1", way);
+            sim.sleep(Duration.ofMillis(500));
+            if (ending != Ending.KEEPS_RUNNING) {
+                Runnable end = ending == Ending.KILLED ? oldPrimary::kill : oldPrimary::finishShutdown;
+                end.run();
+                oldPrimary.start(/* writable= */ false);
+            }
+            sim.faults().endOutage("db1");
+            sim.sleep(Duration.ofSeconds(1));
+
+            assertStaysAsItIs();
+            assertThat(evidence()).isEqualTo(expected);
+        });
+    }
+
+    @Test
+    void commitsThatTheFenceReleasedAreUndoneAfterALaterShutdown() {
+        afterFailover(
+                "lossless", "attach", () -> {}, () -> sim.faults().beginOutage("db1", Faults.Outage.ISOLATE), () -> {
+                    sim.faults().endOutage("db1");
+                    sim.sleep(Duration.ofSeconds(10));
+                    oldPrimary.finishShutdown();
+                    oldPrimary.start(/* writable= */ false);
+                    sim.sleep(Duration.ofSeconds(10));
+
+                    assertThat(evidence()).isEqualTo(Evidence.PROVEN);
+                });
+    }
+
+    @Test
+    void theTagOfAnEarlierReleaseProvesNothing() {
+        afterFailover("lossless", "rewind", () -> {
+            LosslessEnd end =
+                    sim.state().metadata().losslessEndOf(oldPrimary.key()).orElseThrow();
+            String tag = "file:%s;probed:%s;gtids:%s;needsRelease:false"
+                    .formatted(
+                            end.failure().binlogFile(),
+                            end.failure().probedAt(),
+                            end.successorsGtids().orElseThrow().toLine());
+            SimLog log = sim.awaitLeader().log();
+            sim.await(log.propose(new LosslessEndChange.DropLosslessEnd(oldPrimary.key(), end.recoveryUid()))
+                    .toCompletableFuture());
+            sim.await(log.propose(new MetadataChange.PutTag(oldPrimary.key(), ReservedTags.LOSSLESS_UNTIL, tag))
+                    .toCompletableFuture());
+
+            restartOldPrimary();
+
+            assertStaysAsItIs();
+        });
+    }
+
+    private Evidence evidence() {
+        Member returned = sim.awaitLeader().view().member(oldPrimary.key()).orElseThrow();
+        GtidSet errant =
+                UnreplicatedTransactions.of(oldPrimary.executed(), successor().executed());
+        return LosslessEnd.wereUnacknowledged(returned, errant, successor().instance());
     }
 
     private enum Sequel {

@@ -7,6 +7,7 @@ import io.quorate.control.diagnose.policy.Setting;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.sim.mutation.Mutants;
 import io.quorate.sim.server.StatementOutcome;
+import io.quorate.sim.server.WaitEnd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class SimulationTest {
 
     private static final long FIXED_FIRST_SEED = 1;
     private static final int FIXED_SEED_COUNT = 360;
-    private static final int REWIND_SEED_COUNT = 60;
+    private static final int REWIND_SEED_COUNT = 100;
     private static final int COMPARED_SEED_COUNT = 8;
 
     /**
@@ -44,6 +45,7 @@ class SimulationTest {
                     Incident.values(),
                     Circumstance.values(),
                     Faults.Outage.values(),
+                    WaitEnd.values(),
                     new StatementOutcome[] {
                         StatementOutcome.FAIL,
                         StatementOutcome.LOSE_REQUEST,
@@ -84,7 +86,8 @@ class SimulationTest {
     }
 
     private static LongStream rewindSeeds() {
-        return LongStream.range(0, REWIND_SEED_COUNT).map(n -> Plan.FIRST_SEED_WITH_REWINDS + n);
+        return LongStream.range(0, REWIND_SEED_COUNT / 2)
+                .flatMap(n -> LongStream.of(Plan.FIRST_SEED_WITH_REWINDS + n, Plan.FIRST_SEED_WITH_ENDED_WAITS + n));
     }
 
     @Test

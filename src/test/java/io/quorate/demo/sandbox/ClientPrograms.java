@@ -33,6 +33,11 @@ public final class ClientPrograms {
         }
     }
 
+    /** Defines the programs as shell functions. */
+    public String functions() {
+        return functions;
+    }
+
     private static String function(String program, String fetchedName, String options) {
         Path base = SandboxFolders.standard().cache().resolve(fetchedName);
         assumeTrue(Files.isDirectory(base), "run `bin/fetch-servers " + fetchedName + "` to download " + program);

@@ -299,7 +299,7 @@ final class Commits {
         return killedCount;
     }
 
-    /** {@code KILL QUERY} or {@code max_statement_time}. On MySQL the commits keep waiting. On MariaDB they succeed. */
+    /** {@code KILL QUERY}. On MySQL the commits keep waiting. On MariaDB they succeed. */
     void killWaitingStatements() {
         if (server.isMariaDb()) {
             releaseWaitingCommits();

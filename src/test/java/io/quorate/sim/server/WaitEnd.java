@@ -2,7 +2,7 @@ package io.quorate.sim.server;
 
 /** The ways in which a commit's wait for semi-sync ends without a replica. {@code SemiSyncWaitEndIT} shows them on real servers. */
 public enum WaitEnd {
-    /** {@code KILL QUERY} or {@code max_statement_time}; only on MariaDB. */
+    /** {@code KILL QUERY}; only on MariaDB. */
     KILLED_STATEMENT,
     /** An operator disables semi-sync or uninstalls its plugin, and enables it again. */
     SEMI_SYNC_DISABLED,
