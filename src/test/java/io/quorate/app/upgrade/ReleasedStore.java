@@ -54,7 +54,12 @@ enum ReleasedStore {
     // Written by commit 8a8908ac.
     FORMAT6_8A8908AC_SINGLE_SQLITE,
     FORMAT6_8A8908AC_RAFT_SQLITE,
-    FORMAT6_8A8908AC_SHARED_MYSQL;
+    FORMAT6_8A8908AC_SHARED_MYSQL,
+
+    // Written by commit a77984fd8.
+    FORMAT7_SINGLE_SQLITE,
+    FORMAT7_RAFT_SQLITE,
+    FORMAT7_SHARED_MYSQL;
 
     /** The API tokens of the user {@code admin}, one on each line. */
     static final String TOKENS_FILE = "tokens.txt";
@@ -78,7 +83,12 @@ enum ReleasedStore {
 
     /** Whether the store has jobs, API tokens, permanent promotion rules and an unfinished copy. */
     boolean hasWorkInProgress() {
-        return name().startsWith("FORMAT6");
+        return name().startsWith("FORMAT6") || isLossless();
+    }
+
+    /** Whether the failovers were those of a lossless cluster, which left the tag {@code lossless-until}. */
+    boolean isLossless() {
+        return name().startsWith("FORMAT7");
     }
 
     String schema() {
@@ -130,6 +140,9 @@ enum ReleasedStore {
             // The first hook stops a takeover job. The second keeps a copy running until the node shuts down.
             settings.putArray("PreGracefulTakeoverProcesses").add("exit 1");
             settings.putArray("CopyProcesses").add("sleep 60");
+        }
+        if (isLossless()) {
+            settings.put("Durability", "lossless").put("DurabilityOnTooFewReplicas", "continue");
         }
         if (isRaft()) {
             settings.put("RaftEnabled", true)

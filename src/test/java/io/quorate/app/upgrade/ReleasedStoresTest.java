@@ -20,6 +20,7 @@ import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobState;
@@ -95,6 +96,9 @@ class ReleasedStoresTest {
             if (!store.isOfFirstRelease()) {
                 assertFencesAndPolicy(node.readModel().state());
             }
+            if (store.isLossless()) {
+                assertOldProofIsKeptButIgnored(node.readModel().state());
+            }
             if (store.hasWorkInProgress()) {
                 assertWorkInProgress(node.readModel().state());
                 assertUsableThroughTheApi(
@@ -121,6 +125,13 @@ class ReleasedStoresTest {
         assertThat(state.clusters().byName().values())
                 .anySatisfy(cluster -> assertThat(cluster.settings())
                         .isEqualTo(Map.of("recoverPrimary", "true", "neverPromote", "^backup")));
+    }
+
+    private static void assertOldProofIsKeptButIgnored(ReplicatedState state) {
+        assertThat(state.metadata().tags().values())
+                .anySatisfy(tags ->
+                        assertThat(tags.get(ReservedTags.LOSSLESS_UNTIL)).contains(";gtids:"));
+        assertThat(state.metadata().losslessEnds()).isEmpty();
     }
 
     /** One job and one rule come from the snapshot; the others and the copy come from later log entries. */

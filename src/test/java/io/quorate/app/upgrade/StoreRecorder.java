@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 /**
  * Creates the archive of each {@link ReleasedStore} that does not have one yet. It starts a node from the released
  * jars, then performs metadata changes, a failover, a snapshot, a second failover and further changes. A
- * store of format 6 also gets jobs, API tokens and permanent rules on both sides of the snapshot, and then a copy.
+ * store of format 6 or later also gets jobs, API tokens and permanent rules on both sides of the snapshot, and then a copy.
  *
  * <p>Argument: the {@code target} directory of the released build.
  */
@@ -66,15 +66,20 @@ public final class StoreRecorder {
                 new StoreRecorder(new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
         for (ReleasedStore store : ReleasedStore.values()) {
             if (!Files.exists(store.archive())) {
-                try (SandboxTopology servers = TestServers.topology(
-                                store.hasWorkInProgress() ? COPIED_BY_HOOKS : ServerDistribution.MYSQL_8_0)
-                        .replicas(2)
-                        .start()) {
+                try (SandboxTopology servers =
+                        TestServers.topology(distributionFor(store)).replicas(2).start()) {
                     recorder.record(store, servers);
                 }
             }
         }
         recorder.backend.close();
+    }
+
+    private static ServerDistribution distributionFor(ReleasedStore store) {
+        if (store.isLossless()) {
+            return ServerDistribution.MARIADB_11_4;
+        }
+        return store.hasWorkInProgress() ? COPIED_BY_HOOKS : ServerDistribution.MYSQL_8_0;
     }
 
     private void record(ReleasedStore store, SandboxTopology servers) throws Exception {
@@ -147,6 +152,10 @@ public final class StoreRecorder {
         String replica = "127.0.0.1/" + servers.replicas().get(0).port();
         String cluster = servers.primary().key().toString();
         String survivingReplica = "127.0.0.1/" + servers.replicas().get(1).port();
+        if (store.isLossless()) {
+            // Without a transaction, the tag lossless-until would name no GTIDs.
+            servers.primary().execute("CREATE DATABASE shop");
+        }
         sendCommands(node, "discover/" + primary, "discover/" + replica, "discover/" + survivingReplica);
         setPolicy(node, cluster, "\"recoverPrimary\": \"true\"");
         sendCommands(
@@ -163,7 +172,7 @@ public final class StoreRecorder {
             ReleasedStore.send(node, "POST", "/api/v2/jobs/" + job + "/cancel", "");
             awaitJob(node, job, "cancelled");
         }
-        failOver(node, servers.primary(), 1);
+        failOver(store, node, servers.primary(), 1);
         // Without Raft, a node takes a snapshot every 1,000 changes.
         for (int i = 0; i < (store.isRaft() ? 3 : 1000); i++) {
             ReleasedStore.send(node, "POST", "/hraftd/key", "{\"counter\": \"" + i + "\"}");
@@ -176,9 +185,9 @@ public final class StoreRecorder {
         if (store.hasWorkInProgress()) {
             addWork(node, servers.replicas().get(1), "prefer_not", tokens);
         }
-        failOver(node, servers.replicas().get(0), 2);
+        failOver(store, node, servers.replicas().get(0), 2);
         if (store.hasWorkInProgress()) {
-            startCopy(node);
+            startCopy(node, distributionFor(store));
         }
         sendCommands(
                 node,
@@ -220,9 +229,9 @@ public final class StoreRecorder {
     }
 
     /** The request ends only when the node shuts down. The new server runs until the recorder exits. */
-    private static void startCopy(InetSocketAddress node) {
-        SandboxServer empty = TestServers.sandbox().start(COPIED_BY_HOOKS);
-        empty.execute("SET GLOBAL super_read_only = ON");
+    private static void startCopy(InetSocketAddress node, ServerDistribution distribution) {
+        SandboxServer empty = TestServers.sandbox().start(distribution);
+        empty.execute("SET GLOBAL " + (distribution.isMariaDb() ? "read_only" : "super_read_only") + " = ON");
         String path = "add-replica/shop/127.0.0.1/" + empty.port() + "?erase=true&bandwidth=7";
         sendCommands(node, "discover/127.0.0.1/" + empty.port(), path + "&dryRun=true");
         Thread request = new Thread(new FutureTask<>(() -> ReleasedStore.send(node, "GET", "/api/" + path, "")));
@@ -248,7 +257,14 @@ public final class StoreRecorder {
     }
 
     /** Kills the primary once the node is ready to replace it ({@code isRepaired}), and waits for the recovery. */
-    private static void failOver(InetSocketAddress node, SandboxServer primary, int expectedRecoveries) {
+    private static void failOver(
+            ReleasedStore store, InetSocketAddress node, SandboxServer primary, int expectedRecoveries) {
+        await().atMost(Duration.ofSeconds(60))
+                .during(Duration.ofSeconds(store.isLossless() ? 3 : 0))
+                .until(() -> !store.isLossless()
+                        || readJson(node, "/api/tags/127.0.0.1/" + primary.port())
+                                .toString()
+                                .contains("acknowledgers=count:1"));
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> readJson(node, "/api/v2/clusters/" + primary.key() + "/why")
                         .at("/primary/isRepaired")
