@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.LostCommits;
 import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
@@ -186,9 +188,26 @@ class ExpectedFailuresTest {
     /** Semi-sync has kept the commits of both servers waiting, so either server could be opened. */
     @Test
     void aLosslessFailoverWithoutASuccessorStillLeavesBothServersReadOnly() {
-        assertThat(Scenario.run(Plan.draw(2083860), 2).failure())
-                .get()
-                .asString()
-                .contains("WHOLE: no server is writable");
+        Simulation.run(sim -> {
+            sim.configure(DurabilityKeys.DURABILITY, "lossless");
+            sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            sim.addCluster("db1", "db2");
+            sim.addReplica("db3", "db2");
+            sim.addLoad(Duration.ofMillis(100));
+            sim.start();
+            sim.sleep(Duration.ofSeconds(7));
+            Faults faults = sim.faults();
+            faults.beforeStatement(statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE, () -> {
+                faults.beginOutage("db2", Faults.Outage.ISOLATE);
+                faults.runAfter(Duration.ofMillis(700), () -> faults.endOutage("db1"));
+                faults.runAfter(Duration.ofSeconds(7), () -> faults.endOutage("db2"));
+            });
+
+            faults.beginOutage("db1", Faults.Outage.ISOLATE);
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            sim.sleep(Duration.ofMinutes(2));
+            assertThat(sim.servers()).noneMatch(SimServer::isWritable);
+        });
     }
 }

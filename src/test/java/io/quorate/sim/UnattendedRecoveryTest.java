@@ -357,6 +357,8 @@ class UnattendedRecoveryTest {
         Write waiting = sim.network().addClient("waiting").write(sim.server("db1"));
         sim.sleep(Duration.ofMillis(10));
         sim.faults().kill("db1");
+        sim.network().heal("db1", "db2");
+        sim.network().heal("db1", "db3");
         script.awaitCluster("db2", "db3");
         return waiting;
     }
