@@ -175,8 +175,9 @@ function recoveryChanges(before, after) {
         entries.push({ kind: "recovering", at: after.startedAt, cluster, text, isSerious: true });
     }
     if ((before === null || before.endedAt === null) && after.endedAt !== null) {
-        const kind = after.successful ? "ok" : "failing";
-        entries.push({ kind, at: after.endedAt, cluster, text: endSentence(after), isSerious: true });
+        entries.push({ kind: endTone(after), at: after.endedAt, cluster, text: endSentence(after), isSerious: true });
+    } else if (before?.cost?.label !== after.cost?.label && after.cost) {
+        entries.push({ kind: after.cost.tone, cluster, text: endSentence(after), isSerious: true });
     }
     if (before !== null && !before.isAcknowledged && after.isAcknowledged) {
         const by = after.acknowledgement?.owner ? ` by ${after.acknowledgement.owner}` : "";
@@ -186,8 +187,17 @@ function recoveryChanges(before, after) {
     return entries;
 }
 
+/** @param {{ successful: boolean | null, cost: { tone: string } | null }} recovery one that has ended */
+export function endTone({ successful, cost }) {
+    return successful ? (cost?.tone ?? "ok") : "failing";
+}
+
 /** How a recovery ended, without a full stop. */
 export function endSentence(recovery) {
+    return (recovery.cost ? `${recovery.cost.label}: ` : "") + outcomeSentence(recovery);
+}
+
+function outcomeSentence(recovery) {
     if (!recovery.successful) {
         const subject = recovery.isPlanned ? "planned takeover from" : "recovery of";
         return `${subject} ${recovery.failed} failed${recovery.errors[0] ? `: ${recovery.errors[0]}` : ""}`;

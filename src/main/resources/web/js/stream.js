@@ -30,6 +30,7 @@ const READERS = {
     detection: (json) => ({ type: "detection", value: readDetection(json) }),
     "recovery-started": (json) => ({ type: "recovery", value: readRecovery(json) }),
     "recovery-step": (json) => ({ type: "step", value: readStep(json) }),
+    "recovery-corrected": (json) => ({ type: "recovery", value: readRecovery(json) }),
     "recovery-ended": (json) => ({ type: "recovery", value: readRecovery(json) }),
     findings: (json) => ({ type: "serviceFindings", value: readFindings(json) }),
     job: (json) => ({ type: "job", value: json.id }),

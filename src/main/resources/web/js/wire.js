@@ -118,6 +118,7 @@ export function readRecovery(json) {
         node: json.node ?? "",
         startedAt: time(json.startedAt),
         endedAt: time(json.endedAt),
+        cost: readCost(json.cost),
         successful: json.isSuccessful ?? null,
         successor: json.successor ?? null,
         lostReplicas: json.lostReplicas ?? [],
@@ -126,6 +127,25 @@ export function readRecovery(json) {
         acknowledgement: json.acknowledgement ? readAcknowledgement(json.acknowledgement) : null,
         steps: (json.steps ?? []).map(readStep),
     };
+}
+
+/** @type {Record<string, [string, string]>} */
+const VERDICTS = {
+    nothing_lost: ["ok", "Nothing lost"],
+    possibly_lost: ["warning", "Commits possibly lost"],
+    lost: ["failing", "Commits lost"],
+};
+
+/**
+ * Null while a recovery runs, and if it replaced no primary.
+ * @param {{ verdict: string, reason: string, summary: string } | null | undefined} json
+ */
+export function readCost(json) {
+    if (!json || json.reason === "primary_not_replaced") {
+        return null;
+    }
+    const [tone, label] = VERDICTS[json.verdict] ?? VERDICTS.possibly_lost;
+    return { tone, label, summary: json.summary };
 }
 
 function readAcknowledgement(json) {

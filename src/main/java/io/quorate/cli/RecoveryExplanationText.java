@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.CostText;
 import io.quorate.cli.output.FindingsText;
 import io.quorate.cli.output.Paragraph;
 import io.quorate.cli.output.Style;
@@ -86,6 +87,7 @@ final class RecoveryExplanationText {
         String outageText =
                 outage.isNumber() ? "; writes were unavailable for " + TimeText.outage(outage.asLong()) : "";
         Tone tone = outcome.equals("failed") ? Tone.BAD : Tone.BOLD;
+        lines.addAll(CostText.lines(recovery.path("cost"), style, text -> Paragraph.lines("", text)));
         Paragraph.lines(
                         "",
                         (recovery.path("isPlanned").asBoolean()

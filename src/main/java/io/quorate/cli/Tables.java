@@ -86,6 +86,7 @@ final class Tables {
 
     private static final List<Column> RECOVERIES = List.of(
             Column.of("STARTED", "RecoveryStartTimestamp"),
+            Column.of("COST", Tables::recoveryCost),
             Column.of(
                     "WRITES DOWN",
                     json -> json.path("writeOutageMillis").isNumber()
@@ -256,6 +257,10 @@ final class Tables {
      */
     private static String recoveryReason(JsonNode recovery) {
         return recovery.path("label").asText(firstNonEmpty(recovery.path("AnalysisEntry"), "CommandHint", "Analysis"));
+    }
+
+    private static String recoveryCost(JsonNode recovery) {
+        return recovery.path("Cost").path("Verdict").asText("-").replace('_', ' ');
     }
 
     private static String recoveryState(JsonNode recovery) {

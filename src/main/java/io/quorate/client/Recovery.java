@@ -36,6 +36,27 @@ public record Recovery(
         errors = List.copyOf(errors);
     }
 
+    /**
+     * Whether the recovery has given up commits that clients saw succeed. Later evidence corrects it.
+     *
+     * @param verdict {@code nothing_lost}, {@code possibly_lost} or {@code lost}
+     * @param reason a code for the evidence, such as {@code asynchronous}
+     * @param summary the verdict and its reason, for display
+     * @param transactions what the successor is known to lack
+     */
+    public record Cost(String verdict, String reason, String summary, Optional<String> transactions) {}
+
+    /** Empty while the recovery runs, and if the node is too old to state a cost. */
+    public Optional<Cost> cost() {
+        return Optional.of(document.path("Cost"))
+                .filter(JsonNode::isObject)
+                .map(cost -> new Cost(
+                        cost.path("Verdict").asText(),
+                        cost.path("Reason").asText(),
+                        cost.path("Summary").asText(),
+                        Fields.text(cost.path("Transactions"))));
+    }
+
     /** One step of a recovery. */
     public record Step(Optional<Instant> at, String message) {}
 

@@ -107,7 +107,10 @@ final class DemoFailover {
             throw new DemoFailed(writableCount + " servers are writable; expected one");
         }
         console.println("Exactly one recovery ran, on " + recovery.path("node").asText() + "; one server is writable.");
+        console.println(
+                "Cost of the failover: " + recovery.path("cost").path("summary").asText() + ".");
         verifyRejoin(promoted, timeline);
+        printCorrectedCost(recovery);
         int replicaCount = servers.replicas().size();
         JsonNode recoveredCluster = DemoNodes.await(
                 "the recovered topology was not discovered",
@@ -118,6 +121,17 @@ final class DemoFailover {
                         .findFirst());
         console.println("\nThe topology now:\n");
         console.println(DemoTree.of(recoveredCluster));
+    }
+
+    /** The old primary's return is new evidence. */
+    private void printCorrectedCost(JsonNode recovery) throws InterruptedException {
+        nodes.fleet().stream()
+                .flatMap(fleetJson ->
+                        StreamSupport.stream(fleetJson.path("recoveries").spliterator(), false))
+                .filter(latest -> latest.path("uid").equals(recovery.path("uid"))
+                        && !latest.path("cost").equals(recovery.path("cost")))
+                .forEach(latest -> console.println("Cost after the old primary's return: "
+                        + latest.path("cost").path("summary").asText() + "."));
     }
 
     private void verifyRejoin(SandboxServer promoted, DemoTimeline timeline) throws InterruptedException {

@@ -13,6 +13,7 @@ import io.quorate.service.api.v2.ReadinessDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,8 +141,13 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
                 recovery.failure().key().toString(),
                 recovery.startedAt().toString(),
                 state(recovery),
+                cost(recovery).orElse(null),
                 recovery.reportedSuccessor().map(Object::toString).orElse(null),
                 recovery.acknowledgement().isPresent());
+    }
+
+    static Optional<String> cost(RecoveryRecord recovery) {
+        return recovery.cost().map(cost -> cost.verdict().name().toLowerCase(Locale.ROOT));
     }
 
     static String state(RecoveryRecord recovery) {

@@ -28,13 +28,17 @@ public interface ClusterMXBean {
             @Nullable String remedy,
             @Nullable String successor) {}
 
-    /** One recovery, whose state is {@code running}, {@code succeeded} or {@code failed}. */
+    /**
+     * One recovery, whose state is {@code running}, {@code succeeded} or {@code failed}. Once it has ended, its cost is
+     * {@code nothing_lost}, {@code possibly_lost} or {@code lost}.
+     */
     record RecoveryRow(
             String uid,
             String code,
             String server,
             String startedAt,
             String state,
+            @Nullable String cost,
             @Nullable String successor,
             boolean acknowledged) {}
 

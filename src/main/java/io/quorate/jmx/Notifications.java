@@ -56,10 +56,14 @@ final class Notifications extends NotificationBroadcasterSupport {
         details.put("uid", recovery.uid());
         details.put("state", ClusterBean.state(recovery));
         details.put("successor", recovery.successor().map(Object::toString).orElse(""));
+        details.put("cost", ClusterBean.cost(recovery).orElse(""));
         String cause = recovery.isPlanned()
                 ? describe(DiagnosisLabel.of(recovery), recovery.failure())
                 : describe(recovery.failure());
-        send(source, type, "Recovery " + ClusterBean.state(recovery) + ": " + cause, details);
+        String verdict = recovery.costOfReplacement()
+                .map(cost -> cost.verdict().label() + ". ")
+                .orElse("");
+        send(source, type, verdict + "Recovery " + ClusterBean.state(recovery) + ": " + cause, details);
     }
 
     private static String describe(FailureSummary failure) {

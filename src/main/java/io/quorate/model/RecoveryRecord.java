@@ -1,13 +1,17 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.base.text.Plurals;
+import io.quorate.model.RecoveryCost.Reason;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * One recovery, running or ended. The component names are part of the stored format.
@@ -79,6 +83,8 @@ public record RecoveryRecord(
      * @param lostReplicas the replicas that could not be repointed
      * @param errors one sentence for each error
      * @param loss the transactions that only the failed primary had; empty if no loss is known
+     * @param cost empty before log format 8; read {@link RecoveryRecord#cost()} instead, which works in both cases
+     * @param awaitedEvidence present while the recovery is unsuccessful only because its successor was not seen to commit
      */
     public record Result(
             boolean isSuccessful,
@@ -89,7 +95,34 @@ public record RecoveryRecord(
             List<InstanceKey> participants,
             List<InstanceKey> lostReplicas,
             List<String> errors,
-            Optional<Loss> loss) {
+            Optional<Loss> loss,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryCost> cost,
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AwaitedEvidence> awaitedEvidence) {
+
+        /** Creates a result whose cost is yet to be stated. */
+        public Result(
+                boolean isSuccessful,
+                Optional<InstanceKey> successor,
+                String successorAlias,
+                String method,
+                BinlogCoordinates successorCoordinates,
+                List<InstanceKey> participants,
+                List<InstanceKey> lostReplicas,
+                List<String> errors,
+                Optional<Loss> loss) {
+            this(
+                    isSuccessful,
+                    successor,
+                    successorAlias,
+                    method,
+                    successorCoordinates,
+                    participants,
+                    lostReplicas,
+                    errors,
+                    loss,
+                    Optional.empty(),
+                    Optional.empty());
+        }
 
         /** Creates a result without a known loss. */
         public Result(
@@ -126,16 +159,77 @@ public record RecoveryRecord(
             }
             List<String> allErrors = new ArrayList<>(errors);
             allErrors.addAll(reasons);
+            return with(false, allErrors, cost, Optional.empty());
+        }
+
+        public Result withCost(RecoveryCost newCost) {
+            return with(isSuccessful, errors, Optional.of(newCost), awaitedEvidence);
+        }
+
+        /** For a result whose only fault is that the successor was not seen to commit. */
+        public Result awaiting(AwaitedEvidence evidence) {
+            return with(false, errors, cost, Optional.of(evidence));
+        }
+
+        /** The error stays, because writes were unavailable for longer than the steps show. */
+        public Result withCommitsConfirmed() {
+            Optional<String> blocked = WriteOutage.blockedCommitsError(this);
+            List<String> updatedErrors = errors.stream()
+                    .map(error -> blocked.equals(Optional.of(error))
+                            ? error + " (resolved: a later probe has shown that it can commit)"
+                            : error)
+                    .toList();
+            return with(true, updatedErrors, cost, Optional.empty());
+        }
+
+        /** Whether the result has a field that log format 8 has added. */
+        public boolean needsFormat8() {
+            return cost.isPresent() || awaitedEvidence.isPresent();
+        }
+
+        public Result withoutFormat8() {
+            return with(isSuccessful, errors, Optional.empty(), Optional.empty());
+        }
+
+        private Result with(
+                boolean isNowSuccessful,
+                List<String> newErrors,
+                Optional<RecoveryCost> newCost,
+                Optional<AwaitedEvidence> evidence) {
             return new Result(
-                    false,
+                    isNowSuccessful,
                     successor,
                     successorAlias,
                     method,
                     successorCoordinates,
                     participants,
                     lostReplicas,
-                    allErrors,
-                    loss);
+                    newErrors,
+                    loss,
+                    newCost,
+                    evidence);
+        }
+
+        /** The stated cost, or else what follows from the rest of this result. */
+        public RecoveryCost costOf(RecoveryKind kind) {
+            return cost.orElseGet(() -> new RecoveryCost(
+                    impliedReason(kind), loss.filter(found -> successor.isPresent()), Optional.empty()));
+        }
+
+        /** A takeover makes its target writable only once that server has the primary's last commit. */
+        private Reason impliedReason(RecoveryKind kind) {
+            if (!kind.replacesPrimary()) {
+                return Reason.PRIMARY_NOT_REPLACED;
+            }
+            if (successor.isEmpty()) {
+                return kind == RecoveryKind.TAKEOVER || hasChangedNothing()
+                        ? Reason.PRIMARY_NOT_REPLACED
+                        : Reason.PROMOTION_UNFINISHED;
+            }
+            if (loss.isPresent()) {
+                return isSuccessful ? Reason.ACKNOWLEDGEMENT_UNKNOWN : Reason.NOT_REPLICATED;
+            }
+            return kind == RecoveryKind.TAKEOVER && isSuccessful ? Reason.LAST_COMMIT_RECEIVED : Reason.NOT_RECORDED;
         }
 
         /** Whether the recovery failed before it changed a server. */
@@ -147,6 +241,14 @@ public record RecoveryRecord(
         public static Result failed(List<String> errors) {
             return new Result(false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(), List.of(), errors);
         }
+    }
+
+    /** What a later probe of the successor must show. The constant names are stored. */
+    public enum AwaitedEvidence {
+        /** The server is writable, and has the semi-sync replicas that it needs. */
+        ABLE_TO_COMMIT,
+        /** The server has also committed a transaction. Probes do not show the lock that has blocked it. */
+        FIRST_COMMIT
     }
 
     /**
@@ -162,6 +264,13 @@ public record RecoveryRecord(
             Optional<Long> count,
             @JsonProperty("executedBy") Instant observedAt) {
 
+        /** The transactions of {@code seen} that {@code held} lacks; empty if there are none. */
+        public static Optional<Loss> of(GtidSet seen, GtidSet held, Instant at) {
+            return Optional.of(seen.subtract(held))
+                    .filter(missing -> !missing.isEmpty())
+                    .map(missing -> new Loss(missing.toLine(), Optional.of(seen.countNotIn(held)), at));
+        }
+
         public String describe(InstanceKey primary) {
             return count.map(n -> Plurals.of(n, "transaction")).orElse("a binary log range") + " that " + primary
                     + " had written by " + observedAt.truncatedTo(ChronoUnit.MILLIS)
@@ -170,6 +279,29 @@ public record RecoveryRecord(
     }
 
     public record Acknowledgement(String owner, String comment, Instant at) {}
+
+    /** Empty while the recovery runs. A record without a stated cost claims only what its other fields prove. */
+    public Optional<RecoveryCost> cost() {
+        return result.map(outcome -> {
+            if (outcome.cost().isEmpty() && kind.replacesPrimary()) {
+                if (isImported()) {
+                    return RecoveryCost.of(Reason.NOT_RECORDED);
+                }
+                // A resumed failover inherits its candidate before it has an intent of its own.
+                boolean mayHavePromoted =
+                        intent.map(planned -> planned.successor().isPresent()).orElse(true);
+                if (wasAbandoned() && outcome.successor().isEmpty() && mayHavePromoted) {
+                    return RecoveryCost.of(intent.isPresent() ? Reason.PROMOTION_UNFINISHED : Reason.NOT_RECORDED);
+                }
+            }
+            return outcome.costOf(kind);
+        });
+    }
+
+    /** As {@link #cost}, but empty if no primary was replaced. "Nothing lost" must not headline a failover that has failed. */
+    public Optional<RecoveryCost> costOfReplacement() {
+        return cost().filter(cost -> cost.reason() != Reason.PRIMARY_NOT_REPLACED);
+    }
 
     public boolean isRunning() {
         return ended.isEmpty();
@@ -192,11 +324,14 @@ public record RecoveryRecord(
 
     /**
      * Whether an operator still has to review and acknowledge this recovery. A planned takeover that succeeded needs no
-     * review, and blocks no other recovery.
+     * review unless it proves to have lost commits, and blocks no other recovery.
      */
     public boolean needsAcknowledgement() {
         return acknowledgement.isEmpty()
-                && result.filter(outcome -> !(isPlanned() && outcome.isSuccessful()))
+                && result.filter(outcome -> !(isPlanned() && outcome.isSuccessful())
+                                || outcome.cost()
+                                        .filter(RecoveryCost::isAlarming)
+                                        .isPresent())
                         .isPresent();
     }
 
@@ -387,6 +522,11 @@ public record RecoveryRecord(
 
     /** Returns a copy with a failed result. Has no effect without reasons, or while the recovery runs. */
     public RecoveryRecord withFailure(List<String> reasons) {
+        return withCorrectedResult(outcome -> outcome.withFailure(reasons));
+    }
+
+    /** Leaves the block period as it is. Has no effect while the recovery runs. */
+    public RecoveryRecord withCorrectedResult(UnaryOperator<Result> correction) {
         return new RecoveryRecord(
                 id,
                 uid,
@@ -398,7 +538,7 @@ public record RecoveryRecord(
                 startedAt,
                 activeUntil,
                 ended,
-                result.map(r -> r.withFailure(reasons)),
+                result.map(correction),
                 acknowledgement,
                 intent,
                 hasPendingHooks);

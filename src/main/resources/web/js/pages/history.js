@@ -24,7 +24,7 @@ import {
     status,
     time,
 } from "../views/widgets.js";
-import { readRecovery } from "../wire.js";
+import { readCost, readRecovery } from "../wire.js";
 
 /** @type {Column[]} */
 const FAILURE = [
@@ -66,6 +66,7 @@ export function recoveryTable(state, actions, resource) {
     return pagedTable(state, actions, resource, "recoveries", [
         ["ID", (row) => row.id],
         ["Started", (row) => h("a", { href: recoveryHref(row.uid) }, time(row.startedAt))],
+        ["Cost", costOf],
         ["Result", resultOf],
         ...FAILURE,
         ["Promoted", (row) => serverLink(row.result?.successor)],
@@ -82,7 +83,19 @@ function resultOf({ result }) {
     if (!result.isSuccessful) {
         return status("failing", "Failed");
     }
-    return result.loss ? status("warning", "Lost transactions") : status("ok", "Succeeded");
+    return status("ok", "Succeeded");
+}
+
+/** @param {Json} recovery */
+function costOf(recovery) {
+    const cost = readCost(recovery.cost);
+    return cost && h("span", { title: cost.summary }, status(cost.tone, cost.label));
+}
+
+/** @param {Json} recovery */
+function costCallout(recovery) {
+    const cost = readCost(recovery.cost);
+    return cost && callout(cost.tone, `${cost.summary}.`);
 }
 
 /** @type {(state: State, actions: Actions) => View} */
@@ -110,7 +123,7 @@ function byNumber(state, actions, id, cursor) {
 function details(state, actions, uid) {
     const live = state.recoveries.get(uid);
     return loaded(actions.load(path`recoveries/${uid}`), (row) => [
-        row.result?.loss && callout("failing", "Lost transactions: ", h("code", null, row.result.loss.transactions)),
+        costCallout(row),
         facts([
             ["ID", row.id],
             ["Result", resultOf(row)],

@@ -1,6 +1,7 @@
 /** Recoveries with their steps on a scale of milliseconds. */
 import { acknowledge } from "../commands/fleet.js";
 import { h, lazy } from "../dom.js";
+import { endTone } from "../fleet.js";
 import { count, moment, span } from "../format.js";
 import { mayRun } from "../permissions.js";
 import { recoveryHref } from "../route.js";
@@ -34,7 +35,8 @@ export function recoveryCards(state, list, actions) {
 }
 
 function recoveryCard(recovery, isOpen, now, mayWrite, actions) {
-    const outcome = recovery.endedAt === null ? "recovering" : recovery.successful ? "ok" : "failing";
+    const outcome = recovery.endedAt === null ? "recovering" : endTone(recovery);
+    const verdict = recovery.cost && `${recovery.cost.label}. `;
     const lasted = (recovery.endedAt ?? now) - recovery.startedAt;
     return h(
         "article",
@@ -51,7 +53,7 @@ function recoveryCard(recovery, isOpen, now, mayWrite, actions) {
                     onclick: () => actions.toggleRecovery(recovery.uid, isOpen),
                 },
                 icon("fold", isOpen ? "turned" : ""),
-                h("span", { class: "recovery-title" }, icon(outcome), h("span", null, title(recovery))),
+                h("span", { class: "recovery-title" }, icon(outcome), h("span", null, verdict, title(recovery))),
             ),
             figure(recovery, Math.max(0, lasted)),
         ),
@@ -88,7 +90,9 @@ function title(recovery) {
         return ["Recovering ", failed];
     }
     if (!recovery.successful) {
-        return ["Failed to recover ", failed];
+        return recovery.cost && recovery.successor
+            ? [serverName(recovery.successor), " replaced ", failed, ", with errors"]
+            : ["Failed to recover ", failed];
     }
     return recovery.successor ? [serverName(recovery.successor), " replaced ", failed] : ["Recovered ", failed];
 }
@@ -97,6 +101,7 @@ function about(recovery) {
     return h(
         "div",
         { class: "recovery-about" },
+        recovery.cost && h("p", { class: "recovery-cost" }, `${recovery.cost.summary}.`),
         !recovery.isPlanned && h("p", null, `${recovery.label}: ${recovery.sentence}.`.replace(/(: |\.)\.$/, ".")),
         recovery.evidence.length === 0
             ? null

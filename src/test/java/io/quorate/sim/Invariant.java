@@ -74,6 +74,11 @@ public enum Invariant {
      * commits that a replica acknowledges after a failover has reported that replica as lost.
      */
     LOSSLESS,
+    /**
+     * Every stated cost is true. "Nothing lost" means that the successor got every commit that the old primary has
+     * acknowledged, and "lost" names transactions that are missing, including the acknowledged ones that Quorate has seen.
+     */
+    COST,
 
     /** After a successful failover or takeover the successor is writable, unless it was impaired meanwhile. */
     SUCCESSOR_IS_WRITABLE,

@@ -29,6 +29,7 @@ final class Invariants {
     private final StatementChecks statementChecks;
     private final ClaimChecks claimChecks;
     private final PromotionChecks promotionChecks;
+    private final CostChecks costChecks;
     private final Map<CheckedCluster, Long> lastSingleWriterNanos = new HashMap<>();
 
     Invariants(Simulation simulation, EventLoop loop) {
@@ -37,6 +38,8 @@ final class Invariants {
         this.statementChecks = new StatementChecks(simulation, loop);
         this.promotionChecks = new PromotionChecks(simulation, loop);
         this.claimChecks = new ClaimChecks(simulation, loop);
+        this.costChecks = new CostChecks(simulation, loop);
+        simulation.raft().listen(costChecks);
         simulation.raft().listen(claimChecks);
         simulation.raft().listen(statementChecks);
         simulation.raft().listen(promotionChecks);
@@ -98,8 +101,10 @@ final class Invariants {
             List<FinalStateChecks> checks = simulation.checkedClusters().stream()
                     .map(cluster -> new FinalStateChecks(simulation, loop, cluster))
                     .toList();
-            violation =
-                    checks.stream().flatMap(check -> check.violation().stream()).findFirst();
+            violation = checks.stream()
+                    .flatMap(check -> check.violation().stream())
+                    .findFirst()
+                    .or(costChecks::finalViolation);
             if (violation.isEmpty()) {
                 checks.forEach(FinalStateChecks::checkDurability);
                 return;

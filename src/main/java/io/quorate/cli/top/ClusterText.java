@@ -1,6 +1,7 @@
 package io.quorate.cli.top;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.CostText;
 import io.quorate.cli.output.FindingsText;
 import io.quorate.cli.output.Paragraph;
 import io.quorate.cli.output.Style;
@@ -82,6 +83,7 @@ final class ClusterText {
         String label = recovery.path("label").asText(recovery.path("analysis").asText());
         lines.add(style.paint("Recovery " + recovery.path("id").asText(), Tone.BOLD) + "  " + outcomeText(recovery)
                 + "  " + label + ": " + recovery.path("failed").asText());
+        lines.addAll(CostText.lines(recovery.path("cost"), style, text -> Paragraph.lines("  ", text, width)));
         lines.add("  started: " + recovery.path("startedAt").asText());
         lines.addAll(paragraph("  successor: ", recovery.path("successor"), width));
         recovery.path("lostReplicas").forEach(replica -> lines.addAll(paragraph("  lost replica: ", replica, width)));

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostCommits;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -262,6 +265,9 @@ public sealed interface RecoveryChange extends Change {
 
         @Override
         public int format() {
+            if (result.needsFormat8()) {
+                return Formats.V8;
+            }
             return settled.isEmpty() ? Formats.V1 : Formats.V7;
         }
 
@@ -273,10 +279,13 @@ public sealed interface RecoveryChange extends Change {
                 return Transition.refused(state, "recovery " + uid + " is not running");
             }
             InstanceKey failedServer = recovery.get().failure().key();
+            RecoveryHistory costed = result.cost()
+                    .map(cost -> history.withCost(recovery.get(), cost))
+                    .orElse(history);
             return Transition.done(
                     state.with(state.clusterIntents()
                                     .withRecoveryEnded(recovery.get().withResult(result, at), settled, history))
-                            .with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
+                            .with(costed.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
                                     .withStatuses(statuses -> statuses.withRecoveryEnded(
                                             recovery.get().withResult(result, at)))
                                     .withDetections(
@@ -284,6 +293,68 @@ public sealed interface RecoveryChange extends Change {
                                                     && d.failure().key().equals(failedServer),
                                             d -> d.withActivePeriodEndedAt(at))),
                     recovery.get().id());
+        }
+    }
+
+    /**
+     * Replaces the cost of an ended recovery after new evidence, and adds that to its timeline. Any leader may do so.
+     * Refused unless the cost is the expected one, and if it would deny a stated loss. A worse verdict needs a new
+     * acknowledgement.
+     */
+    record CorrectCost(String uid, RecoveryCost expected, RecoveryCost cost, Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryRecord recovery = state.recoveries().recovery(uid).orElse(null);
+            if (recovery == null || !recovery.cost().equals(Optional.of(expected))) {
+                return Transition.refused(state, "the cost of recovery " + uid + " has changed");
+            }
+            boolean wasLost = expected.verdict() == RecoveryCost.Verdict.LOST;
+            boolean isLost = cost.verdict() == RecoveryCost.Verdict.LOST;
+            if (wasLost && !isLost) {
+                return Transition.refused(state, "recovery " + uid + " has lost commits, which is final");
+            }
+            ReplicatedState corrected = state.with(state.recoveries()
+                    .withCost(recovery, cost)
+                    .withRecoveries(r -> isLost && !wasLost && r.uid().equals(uid), RecoveryRecord::unacknowledged)
+                    .withStep(uid, at, "the cost is corrected. " + cost.describe()));
+            return recovery.successor()
+                    .filter(successor -> cost.verdict() == RecoveryCost.Verdict.NOTHING_LOST
+                            && LostCommits.inTags(state.metadata().tags().getOrDefault(successor, new TreeMap<>()))
+                                    .filter(tag -> tag.recoveryUid().equals(uid))
+                                    .isPresent())
+                    .map(successor -> new MetadataChange.DeleteTag(successor, LostCommits.TAG).applyTo(corrected))
+                    .orElseGet(() -> Transition.done(corrected));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V8;
+        }
+    }
+
+    /** Makes a failover successful that has been waiting for evidence that its successor can commit. Refused otherwise. */
+    record ConfirmCommits(String uid, Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ReplicatedState state) {
+            RecoveryRecord recovery = state.recoveries().recovery(uid).orElse(null);
+            if (recovery == null
+                    || recovery.result()
+                            .flatMap(RecoveryRecord.Result::awaitedEvidence)
+                            .isEmpty()) {
+                return Transition.refused(state, "recovery " + uid + " awaits no evidence");
+            }
+            return Transition.done(state.with(state.recoveries()
+                    .withRecoveries(
+                            r -> r.uid().equals(uid),
+                            r -> r.withCorrectedResult(RecoveryRecord.Result::withCommitsConfirmed))
+                    .withDetections(
+                            d -> d.failure().key().equals(recovery.failure().key()), d -> d.withActivePeriodEndedAt(at))
+                    .withStep(uid, at, "the new primary can commit, so the recovery has succeeded")));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V8;
         }
     }
 

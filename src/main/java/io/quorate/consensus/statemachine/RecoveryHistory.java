@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
@@ -339,6 +340,13 @@ public record RecoveryHistory(
         List<RecoveryRecord> changed = indexedRecoveries().withChanged(filter, change);
         return new RecoveryHistory(
                 detections, changed, steps, areRecoveriesDisabled, nextId, recoverySequence, statuses);
+    }
+
+    /** States the cost of an ended recovery, and of the interrupted ones that it has resumed. */
+    RecoveryHistory withCost(RecoveryRecord recovery, RecoveryCost cost) {
+        Set<String> uids =
+                attemptsUpTo(recovery).stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+        return withRecoveries(r -> uids.contains(r.uid()), r -> r.withCorrectedResult(result -> result.withCost(cost)));
     }
 
     RecoveryHistory withDetections(Predicate<DetectionRecord> filter, UnaryOperator<DetectionRecord> change) {

@@ -41,7 +41,10 @@ public record RestoreRecoveries(
 
     @Override
     public int format() {
-        return Formats.V3;
+        boolean needsFormat8 = recoveries.stream()
+                .flatMap(recovery -> recovery.result().stream())
+                .anyMatch(RecoveryRecord.Result::needsFormat8);
+        return needsFormat8 ? Formats.V8 : Formats.V3;
     }
 
     /** The records and fences that the history lacks. Records that would exceed its size limits are left out. */

@@ -86,6 +86,8 @@ public final class StateCodec {
         names.put("publish-successor", RecoveryChange.PublishSuccessor.class);
         names.put("write-recovery-step", RecoveryChange.RecordSteps.class);
         names.put("resolve-recovery", RecoveryChange.ResolveRecovery.class);
+        names.put("correct-recovery-cost", RecoveryChange.CorrectCost.class);
+        names.put("confirm-recovery-commits", RecoveryChange.ConfirmCommits.class);
         names.put("owe-recovery-hooks", RecoveryChange.MarkHooksPending.class);
         names.put("settle-recovery-hooks", RecoveryChange.CompleteHooks.class);
         names.put("set-server-status", RecoveryChange.SetServerStatus.class);

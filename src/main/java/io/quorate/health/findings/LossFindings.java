@@ -4,6 +4,7 @@ import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.FindingCode;
 import java.util.ArrayList;
@@ -27,18 +28,33 @@ final class LossFindings {
     }
 
     private static Optional<DraftFinding> of(Member server, RecoveryHistory history) {
-        return LostCommits.inTags(server.annotations().tags())
-                .flatMap(loss -> history.recovery(loss.recoveryUid())
-                        .filter(recovery -> recovery.needsAcknowledgement()
-                                && recovery.successor().equals(Optional.of(server.key())))
-                        .map(recovery -> finding(loss, recovery, server.key())));
+        return history.involving(server.key()).stream()
+                .filter(recovery ->
+                        recovery.needsAcknowledgement() && recovery.successor().equals(Optional.of(server.key())))
+                .flatMap(recovery ->
+                        alarmingCost(recovery, server).map(cost -> finding(cost, recovery, server.key())).stream())
+                .reduce((earlier, later) -> later);
     }
 
-    private static DraftFinding finding(LostCommits loss, RecoveryRecord recovery, InstanceKey successor) {
+    /** Before log format 8, only the successor's tag recorded the signs of a loss. */
+    private static Optional<RecoveryCost> alarmingCost(RecoveryRecord recovery, Member successor) {
+        boolean isStated =
+                recovery.result().flatMap(RecoveryRecord.Result::cost).isPresent();
+        boolean isTagged = LostCommits.inTags(successor.annotations().tags())
+                .filter(tag -> tag.recoveryUid().equals(recovery.uid()))
+                .isPresent();
+        return recovery.cost()
+                .filter(cost -> isStated ? cost.isAlarming() : isTagged)
+                .map(cost -> cost.isAlarming()
+                        ? cost
+                        : cost.corrected(RecoveryCost.Reason.GUARANTEE_IN_DOUBT, cost.transactions()));
+    }
+
+    private static DraftFinding finding(RecoveryCost cost, RecoveryRecord recovery, InstanceKey successor) {
         InstanceKey failed = recovery.failure().key();
-        String message = "The failover at " + Sentences.timeOfDay(recovery.startedAt()) + " promoted " + successor
-                + (loss.certainty() == LostCommits.Certainty.KNOWN ? ", which lacks" : ", which may lack")
-                + " commits of " + failed + ". Save them from there before you rebuild that server.";
+        String message = cost.describe() + ". " + successor + " replaced " + failed + " at "
+                + Sentences.timeOfDay(recovery.startedAt()) + ". Save the commits from " + failed
+                + ", or from its export if it was rebuilt or rewound.";
         return DraftFinding.of(FindingCode.COMMITS_LOST, message, Actions.acknowledge(recovery))
                 .withSubject(successor.toString())
                 .withSince(recovery.ended());

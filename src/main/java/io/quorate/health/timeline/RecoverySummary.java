@@ -19,7 +19,11 @@ final class RecoverySummary {
     static String of(RecoveryRecord recovery) {
         String title = title(recovery);
         return recovery.result()
-                .map(result -> title + outcome(recovery, result))
+                .map(result -> recovery.costOfReplacement()
+                                .map(cost -> cost.verdict().label() + ". ")
+                                .orElse("")
+                        + title
+                        + outcome(recovery, result))
                 .orElse(title + " is running");
     }
 

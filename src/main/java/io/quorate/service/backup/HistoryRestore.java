@@ -2,6 +2,7 @@ package io.quorate.service.backup;
 
 import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.AuditHistory;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -129,6 +130,9 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
                                 .toList(),
                         savedHistory.recoveries().stream()
                                 .map(this::endIfRunning)
+                                .map(recovery -> plan.currentState.format() < Formats.V8
+                                        ? recovery.withCorrectedResult(RecoveryRecord.Result::withoutFormat8)
+                                        : recovery)
                                 .toList(),
                         savedHistory.steps(),
                         List.of())

@@ -25,6 +25,8 @@ public sealed interface FleetEvent {
 
         void recoveryEnded(RecoveryRecord recovery);
 
+        void recoveryCorrected(RecoveryRecord recovery);
+
         void metadataChanged();
 
         void leadershipChanged(Leadership leadership);
@@ -75,6 +77,14 @@ public sealed interface FleetEvent {
         @Override
         public void dispatch(Listener listener) {
             listener.recoveryEnded(recovery);
+        }
+    }
+
+    /** Later evidence has changed the cost or the success of an ended recovery. */
+    record RecoveryCorrected(RecoveryRecord recovery) implements FleetEvent {
+        @Override
+        public void dispatch(Listener listener) {
+            listener.recoveryCorrected(recovery);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.control.observe.readmodel;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,16 @@ final class HistoryEvents {
         Stream.concat(before.running().stream().flatMap(r -> after.recovery(r.uid()).stream()), newRecoveries.stream())
                 .filter(r -> !r.isRunning() && !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
+        // Each correction comes with a step.
+        newEntries(after.steps(), step -> step.id() >= firstNewId).stream()
+                .map(RecoveryStep::recoveryUid)
+                .distinct()
+                .flatMap(uid -> after.recovery(uid).stream())
+                .filter(r -> before.recovery(r.uid())
+                        .filter(earlier ->
+                                !earlier.isRunning() && !earlier.result().equals(r.result()))
+                        .isPresent())
+                .forEach(r -> listener.accept(new FleetEvent.RecoveryCorrected(r)));
     }
 
     private static <T> List<T> newEntries(List<T> entries, Predicate<T> isNew) {

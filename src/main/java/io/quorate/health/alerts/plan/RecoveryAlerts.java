@@ -5,6 +5,7 @@ import io.quorate.consensus.statemachine.AlertState;
 import io.quorate.consensus.statemachine.AlertState.RecoveryCursor;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.alerts.Alert;
@@ -140,22 +141,23 @@ final class RecoveryAlerts {
      */
     private static FindingSeverity severityOf(RecoveryRecord recovery) {
         return switch (recovery.kind()) {
-            case TAKEOVER -> FindingSeverity.INFO;
+            case TAKEOVER -> isAlarming(recovery) ? FindingSeverity.CRITICAL : FindingSeverity.INFO;
             case SEMI_SYNC -> isSuccessful(recovery) ? FindingSeverity.INFO : FindingSeverity.WARNING;
             case PRIMARY, CO_PRIMARY, INTERMEDIATE_SOURCE, GROUP_MEMBER, WRITABILITY ->
-                recovery.successor().isPresent()
-                                && recovery.result()
-                                        .flatMap(RecoveryRecord.Result::loss)
-                                        .isPresent()
-                        ? FindingSeverity.CRITICAL
-                        : FindingSeverity.WARNING;
+                isAlarming(recovery) ? FindingSeverity.CRITICAL : FindingSeverity.WARNING;
         };
+    }
+
+    private static boolean isAlarming(RecoveryRecord recovery) {
+        return recovery.cost().filter(RecoveryCost::isAlarming).isPresent();
     }
 
     private static String describe(RecoveryRecord recovery) {
         InstanceKey server = recovery.failure().key();
         String toSuccessor = recovery.successor().map(key -> " to " + key).orElse("");
         StringBuilder text = new StringBuilder(
+                recovery.costOfReplacement().map(cost -> cost.describe() + ". ").orElse(""));
+        text.append(
                 switch (recovery.kind()) {
                     case TAKEOVER -> "The planned takeover from " + server + toSuccessor;
                     case PRIMARY, CO_PRIMARY -> "The failover from " + server + toSuccessor;
@@ -165,7 +167,6 @@ final class RecoveryAlerts {
                 });
         text.append(isSuccessful(recovery) ? " succeeded." : " failed.");
         recovery.result().ifPresent(result -> {
-            result.loss().ifPresent(loss -> text.append(" Data loss: " + loss.describe(server) + "."));
             if (!result.lostReplicas().isEmpty()) {
                 text.append(" " + Plurals.of(result.lostReplicas().size(), "replica") + " could not be repointed.");
             }

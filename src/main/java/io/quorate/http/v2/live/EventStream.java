@@ -178,6 +178,12 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     @Override
+    public void recoveryCorrected(RecoveryRecord recovery) {
+        List<RecoveryStep> steps = ports.log().state().recoveries().stepsOf(recovery.uid());
+        send("recovery-corrected", render(ProgressDocument.of(recovery, steps)));
+    }
+
+    @Override
     public void metadataChanged() {
         ports.readModel().view().clusters().stream().filter(this::hasChanged).forEach(this::sendCluster);
     }

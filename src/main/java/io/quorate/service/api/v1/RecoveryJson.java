@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.service.api.Json;
@@ -11,6 +12,7 @@ import io.quorate.service.api.Timestamps;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -64,6 +66,20 @@ public final class RecoveryJson {
                 result.map(RecoveryRecord.Result::method)
                         .filter(method -> !method.isEmpty())
                         .orElse("NotMasterRecovery"));
+        if (recovery.cost().isPresent()) {
+            writeCost(json, recovery.cost().get());
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeCost(JsonGenerator json, RecoveryCost cost) throws IOException {
+        json.writeObjectFieldStart("Cost");
+        json.writeStringField("Verdict", cost.verdict().name().toLowerCase(Locale.ROOT));
+        json.writeStringField("Reason", cost.reason().name().toLowerCase(Locale.ROOT));
+        json.writeStringField("Summary", cost.describe());
+        json.writeStringField(
+                "Transactions",
+                cost.transactions().map(RecoveryRecord.Loss::transactions).orElse(""));
         json.writeEndObject();
     }
 

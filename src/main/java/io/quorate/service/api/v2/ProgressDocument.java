@@ -27,6 +27,7 @@ public record ProgressDocument(
         @ApiDoc("The duration; null while the recovery runs.")
         Optional<Long> millis,
 
+        @ApiDoc("Null while the recovery runs.") Optional<CostDocument> cost,
         @ApiDoc("Null while the recovery runs.") Optional<Boolean> isSuccessful,
         @ApiDoc("Null if no server was promoted.") Optional<String> successor,
         List<String> lostReplicas,
@@ -55,6 +56,7 @@ public record ProgressDocument(
                 recovery.startedAt(),
                 recovery.ended(),
                 recovery.ended().map(end -> millisSinceStart(recovery, end)),
+                recovery.cost().map(CostDocument::of),
                 result.map(RecoveryRecord.Result::isSuccessful),
                 recovery.reportedSuccessor().map(InstanceKey::toString),
                 result.map(RecoveryRecord.Result::lostReplicas).orElse(List.of()).stream()

@@ -31,6 +31,7 @@ public record RecoveryDocument(
         @ApiDoc("The recovery blocks further automatic recoveries of its cluster until this time, unless acknowledged.")
         Instant activeUntil,
 
+        @ApiDoc("Null while the recovery runs.") Optional<CostDocument> cost,
         @ApiDoc("Null while the recovery runs.") Optional<ResultDocument> result,
         @ApiDoc("Null until acknowledged.") Optional<AcknowledgementDocument> acknowledgement,
         @ApiDoc(RecoveryDocument.LABEL_DOC) String label,
@@ -86,7 +87,8 @@ public record RecoveryDocument(
 
             List<String> errors,
 
-            @ApiDoc("Transactions that only the failed primary had; null if none are known.")
+            @ApiDoc(
+                    "Transactions that the failover saw on the failed primary only; null if it saw none. The cost also has later evidence.")
             Optional<LossDocument> loss) {
 
         static ResultDocument of(RecoveryRecord.Result result, Optional<InstanceKey> successor) {
@@ -96,21 +98,26 @@ public record RecoveryDocument(
                     keys(result.participants()),
                     keys(result.lostReplicas()),
                     result.errors(),
-                    result.loss().map(loss -> new LossDocument(loss.transactions(), loss.count(), loss.observedAt())));
+                    result.loss().map(LossDocument::of));
         }
     }
 
     @ApiDoc(
-            "Transactions that the failed primary executed and no reachable replica received. Any transactions that the primary committed after it was last observed are not included, and may also be lost.")
+            "Transactions that the failed primary executed and its successor lacks. Any transactions that the primary committed after it was last observed are not included, and may also be lost.")
     public record LossDocument(
-            @ApiDoc("A GTID set or, without GTIDs, a range of the primary's binary log.")
+            @ApiDoc("A GTID set; on MariaDB, the last GTIDs; without GTIDs, a range of the primary's binary log.")
             String transactions,
 
             @ApiDoc("The number of transactions; null without GTIDs.")
             Optional<Long> count,
 
             @JsonProperty("executedBy") @ApiDoc("When the primary was observed to have executed these transactions.")
-            Instant observedAt) {}
+            Instant observedAt) {
+
+        static LossDocument of(RecoveryRecord.Loss loss) {
+            return new LossDocument(loss.transactions(), loss.count(), loss.observedAt());
+        }
+    }
 
     @ApiDoc("An acknowledgement of a recovery.")
     public record AcknowledgementDocument(String owner, String comment, Instant at) {}
@@ -198,6 +205,7 @@ public record RecoveryDocument(
                 recovery.startedAt(),
                 recovery.ended(),
                 recovery.activeUntil(),
+                recovery.cost().map(CostDocument::of),
                 recovery.result().map(result -> ResultDocument.of(result, recovery.reportedSuccessor())),
                 recovery.acknowledgement()
                         .map(acknowledgement -> new AcknowledgementDocument(

@@ -10,6 +10,7 @@ public record TakeoverDocument(
         @ApiDoc("The recovery's UID; GET /api/v2/recoveries/{uid}/steps returns its timeline.")
         String uid,
 
+        Optional<CostDocument> cost,
         @ApiDoc("The new primary.") String promoted,
         @ApiDoc("Servers that were changed.") List<String> participants,
 
@@ -39,6 +40,7 @@ public record TakeoverDocument(
     public static TakeoverDocument of(String uid, RecoveryRecord.Result result) {
         return new TakeoverDocument(
                 uid,
+                result.cost().map(CostDocument::of),
                 result.successor().map(InstanceKey::toString).orElse(""),
                 result.participants().stream().map(InstanceKey::toString).toList(),
                 result.errors());

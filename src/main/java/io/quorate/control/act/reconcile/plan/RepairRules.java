@@ -60,6 +60,8 @@ public final class RepairRules {
         CONVERGE(Queue.OTHER, Trigger.TIMER),
         UNDO(Queue.OTHER, Trigger.PROBE),
         READ_RESTART(Queue.OTHER, Trigger.PROBE),
+        CORRECT_COST(Queue.OTHER, Trigger.PROBE),
+        CONFIRM_COMMITS(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -102,6 +104,8 @@ public final class RepairRules {
             case CONVERGE -> ConvergenceRule.nextRepair(facts);
             case UNDO -> PrimaryWritesRule.nextRepair(facts);
             case READ_RESTART -> RejoinRules.readRestart(facts);
+            case CORRECT_COST -> CostRule.nextRepair(facts);
+            case CONFIRM_COMMITS -> CommitConfirmationRule.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

@@ -2,9 +2,11 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.IntentChange;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.gtid.GtidSet;
@@ -70,7 +72,21 @@ final class RequiredGtidsRule {
                     key + " has restarted without transactions that it had at its promotion: "
                             + missing.get().toLine())));
         }
-        return primary.isReadOnly() ? Optional.empty() : drop;
+        return costCorrection(facts, recovery, missing.get()).or(() -> primary.isReadOnly() ? Optional.empty() : drop);
+    }
+
+    private static Optional<ServerRepair> costCorrection(ServerFacts facts, RecoveryRecord recovery, GtidSet missing) {
+        return recovery.result().flatMap(RecoveryRecord.Result::cost).flatMap(cost -> {
+            RecoveryCost corrected = cost.corrected(
+                    cost.verdict() == RecoveryCost.Verdict.LOST
+                            ? cost.reason()
+                            : RecoveryCost.Reason.SUCCESSOR_RESTARTED,
+                    Optional.of(cost.including(missing, facts.now())));
+            return corrected.equals(cost)
+                    ? Optional.empty()
+                    : Optional.of(new ServerRepair.Commit(
+                            new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
+        });
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorate.adapters.hooks.HookValues;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.MarkHooksPending;
 import io.quorate.consensus.statemachine.RecoveryChange.ResolveRecovery;
@@ -19,6 +20,7 @@ import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.control.act.recovery.run.RecoveryOutcome.NotAttempted;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.claims.ClaimPriority;
@@ -104,9 +106,19 @@ final class RecoveryLifecycle {
             return new RecoveryOutcome.Interrupted(
                     request.uid(), procedureResult.interruption().get());
         }
-        List<HookPoint> postHooks = postHooks(procedureResult.result());
-        recordResult(procedureResult.result(), postHooks);
-        return new RecoveryOutcome.Completed(request.uid(), runPostHooks(procedureResult.result(), postHooks));
+        RecoveryRecord.Result result = procedureResult.result().withCost(costOf(procedureResult.result()));
+        List<HookPoint> postHooks = postHooks(result);
+        recordResult(result, postHooks);
+        return new RecoveryOutcome.Completed(request.uid(), runPostHooks(result, postHooks));
+    }
+
+    /** The errors of a takeover that one node has seen through concern other things than its target's transactions. */
+    private RecoveryCost costOf(RecoveryRecord.Result result) {
+        return request.isTakeover()
+                        && request.predecessor().isEmpty()
+                        && result.successor().isPresent()
+                ? RecoveryCost.of(RecoveryCost.Reason.LAST_COMMIT_RECEIVED)
+                : result.costOf(kind());
     }
 
     private Optional<NotAttempted> recordDetectionAndRegister() {
@@ -244,7 +256,7 @@ final class RecoveryLifecycle {
             tasks.await(services.log()
                     .propose(new ResolveRecovery(
                             request.uid(),
-                            result,
+                            services.log().supports(Formats.V8) ? result : result.withoutFormat8(),
                             tasks.instant(),
                             context.intent().entriesToDrop())));
         } catch (RuntimeException e) {

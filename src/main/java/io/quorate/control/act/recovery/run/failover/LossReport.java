@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Collects the reasons why a successor may lack acknowledged commits. Each makes the recovery unsuccessful, and is
- * recorded as {@link LostCommits}, from which a critical finding follows.
+ * Collects the reasons why a successor may lack acknowledged commits. Each makes the recovery unsuccessful, and
+ * enters its {@link FailoverCost}. {@link LostCommits} keeps them for a leader that resumes the promotion.
  */
 final class LossReport {
 
@@ -123,6 +123,10 @@ final class LossReport {
                                 || measurement.connectingReplicas().contains(replica.key())
                                 || !(replica.isLastCheckValid()
                                         || measurement.positions().containsKey(replica.key())));
+    }
+
+    boolean hasKnownLoss() {
+        return risks.stream().anyMatch(risk -> risk.certainty() == Certainty.KNOWN);
     }
 
     List<String> descriptions() {

@@ -415,6 +415,7 @@ public final class PrimaryFailover implements Procedure {
         return new ProcedureResult(
                 repointResult
                         .result()
+                        .withCost(new FailoverCost(context, state, candidate).of(losses, unmeasured))
                         .withFailure(losses.descriptions())
                         .withFailure(candidate.unprotectedWrites.stream().toList()),
                 interruption);

@@ -144,7 +144,7 @@ final class Repointing {
             interruption = interruption.or(context.lease()::rejectionReason);
         }
         enableEvents();
-        return new ProcedureResult(result(binlogEnd).withFailure(tasks.await(commitProblems)), interruption);
+        return new ProcedureResult(commits.withProblems(result(binlogEnd), tasks.await(commitProblems)), interruption);
     }
 
     /** In a resumed promotion, these are all servers. */

@@ -29,6 +29,10 @@ final class RequiredTransactions {
         this.required = inherited;
     }
 
+    Optional<GtidSet> all() {
+        return required;
+    }
+
     void add(GtidSet gtids) {
         required = Optional.of(
                 required.filter(gtids.getClass()::isInstance).map(gtids::union).orElse(gtids));

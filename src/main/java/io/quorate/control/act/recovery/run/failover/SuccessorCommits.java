@@ -13,6 +13,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.AwaitedEvidence;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
 import java.util.List;
@@ -103,6 +105,17 @@ final class SuccessorCommits {
             problem.ifPresent(context::record);
             return problem.stream().toList();
         });
+    }
+
+    /** The problems of {@link #startCommitCheck} fail the result only until a later probe shows that they have passed. */
+    RecoveryRecord.Result withProblems(RecoveryRecord.Result result, List<String> problems) {
+        boolean wasBlocked = Optional.ofNullable(measurement.positions().get(successor))
+                .filter(position -> position.blockage().isPresent())
+                .isPresent();
+        return problems.isEmpty()
+                ? result
+                : result.withFailure(problems)
+                        .awaiting(wasBlocked ? AwaitedEvidence.FIRST_COMMIT : AwaitedEvidence.ABLE_TO_COMMIT);
     }
 
     boolean mayUseSemiSync() {

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,6 +39,7 @@ final class UnmeasuredServers {
     private final PrimaryFailure failure;
     private final Measurement measurement;
     private final ChosenCandidate successor;
+    private final List<GtidSet> found = new CopyOnWriteArrayList<>();
 
     UnmeasuredServers(
             RecoveryContext context, PrimaryFailure failure, Measurement measurement, ChosenCandidate successor) {
@@ -60,6 +62,11 @@ final class UnmeasuredServers {
         List<InstanceKey> keys =
                 replicas.stream().filter(key -> !key.equals(successor.key())).toList();
         return keys.isEmpty() ? List.of() : check(keys);
+    }
+
+    /** The transactions that the finished checks have reported. */
+    List<GtidSet> found() {
+        return List.copyOf(found);
     }
 
     private List<InstanceKey> serversToProbe() {
@@ -103,10 +110,14 @@ final class UnmeasuredServers {
         }
         List<String> messages = new ArrayList<>();
         servers.forEach((key, server) -> missingFromSuccessor(server, otherServers)
-                .ifPresent(missingGtids -> messages.add(successor.key() + " is promoted but lacks transactions that "
-                        + key
-                        + " holds: " + missingGtids.toLine() + ". Save them from there before repointing or rebuilding"
-                        + " that server")));
+                .ifPresent(missingGtids -> {
+                    found.add(missingGtids);
+                    messages.add(successor.key() + " is promoted but lacks transactions that "
+                            + key
+                            + " holds: " + missingGtids.toLine()
+                            + ". Save them from there before repointing or rebuilding"
+                            + " that server");
+                }));
         messages.forEach(context::record);
         return messages;
     }

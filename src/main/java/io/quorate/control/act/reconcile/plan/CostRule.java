@@ -1,0 +1,151 @@
+package io.quorate.control.act.reconcile.plan;
+
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.model.Instance;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.LostTransactions;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryCost.Baseline;
+import io.quorate.model.RecoveryCost.Reason;
+import io.quorate.model.RecoveryCost.Verdict;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.Restarts;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.SettingRule;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.health.LosslessEnd;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Corrects the cost of a recovery from the probes of the primary that it has replaced. The rule precedes the rejoin,
+ * because a rewind or a copy erases the evidence. Transactions that a cost has named stay named for the same reason.
+ */
+final class CostRule {
+
+    /** A restart within this time before the recovery may be the failure itself. */
+    private static final Duration RECENT = Duration.ofHours(1);
+
+    private final ServerFacts facts;
+    private final ServerStatus status;
+    private final RecoveryRecord recovery;
+    private final RecoveryCost cost;
+    private final Member returned;
+    private final Instance server;
+
+    private CostRule(ServerFacts facts, ServerStatus status, RecoveryRecord recovery, Member returned) {
+        this.facts = facts;
+        this.status = status;
+        this.recovery = recovery;
+        this.cost = recovery.cost().orElseThrow();
+        this.returned = returned;
+        this.server = returned.instance().orElseThrow();
+    }
+
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        ServerStatus status = facts.status()
+                .filter(found -> found.isLeftBehind() && found.failed().equals(found.key()))
+                .orElse(null);
+        if (status == null || facts.tag(PendingCopy.TAG).isPresent()) {
+            return Optional.empty();
+        }
+        return facts.state()
+                .recoveries()
+                .recovery(status.recoveryUid())
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().isPresent()
+                        && recovery.result()
+                                .flatMap(RecoveryRecord.Result::cost)
+                                .isPresent())
+                .flatMap(recovery -> facts.topology()
+                        .flatMap(topology -> topology.member(facts.key()))
+                        .flatMap(member -> facts.latestValidObservation()
+                                .filter(probe -> facts.probedSince(
+                                                facts.key(), recovery.ended().orElseThrow())
+                                        .isPresent())
+                                .map(probe ->
+                                        new Member(probe, member.annotations(), member.depth(), member.isCoPrimary())))
+                        .flatMap(returned -> new CostRule(facts, status, recovery, returned).correction()));
+    }
+
+    private Optional<ServerRepair> correction() {
+        LastKnownServer recorded = facts.state().fleet().lastKnown().get(facts.key());
+        if (recorded != null && recorded.isReplacedBy(server)) {
+            return Optional.empty();
+        }
+        return server.gtid()
+                .executed()
+                .flatMap(executed -> facts.reachableInstance(status.primary())
+                        .flatMap(primary -> missingOn(primary, executed)
+                                .map(missing -> withMissing(missing, primary))
+                                .orElseGet(() -> withNothingMissing(executed))))
+                .filter(corrected -> !corrected.equals(cost))
+                .map(corrected -> new ServerRepair.Commit(
+                        new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
+    }
+
+    private Optional<GtidSet> missingOn(Instance primary, GtidSet executed) {
+        GtidSet unknownAtPromotion =
+                cost.baseline().map(Baseline::held).map(executed::subtract).orElse(executed);
+        Optional<GtidSet> reused = LostTransactions.gtidsReusedByFormerPrimary(
+                returned, primary, facts.state().recoveries().failoverStart(status));
+        return primary.gtid()
+                .executed()
+                .map(held -> UnreplicatedTransactions.of(unknownAtPromotion, held))
+                .map(errant -> reused.map(errant::union).orElse(errant))
+                .filter(missing -> !missing.isEmpty());
+    }
+
+    private Optional<RecoveryCost> withMissing(GtidSet missing, Instance primary) {
+        Optional<Loss> transactions = Optional.of(cost.including(missing, facts.now()));
+        if (cost.verdict() == Verdict.LOST) {
+            return Optional.of(cost.corrected(cost.reason(), transactions));
+        }
+        boolean wasSemiSync = cost.baseline()
+                .map(Baseline::wasSemiSync)
+                .orElseGet(() -> facts.policy(status).durability().isLossless());
+        return (wasSemiSync ? ofWaitingCommits(missing, primary) : Optional.of(Reason.FOUND_ON_OLD_PRIMARY))
+                .map(reason -> cost.corrected(reason, transactions));
+    }
+
+    /** Whether clients saw transactions succeed that no replica has acknowledged. Empty while that is still being decided. */
+    private Optional<Reason> ofWaitingCommits(GtidSet missing, Instance primary) {
+        boolean isProven = LosslessEnd.of(returned)
+                .filter(end -> LosslessEnd.provesUnacknowledged(
+                        returned,
+                        missing,
+                        primary,
+                        server.gtid().binlogStart().filter(start -> end.isFollowedBy(start.file()))))
+                .isPresent();
+        return Optional.of(isProven ? Reason.NEVER_ACKNOWLEDGED : Reason.ACKNOWLEDGEMENT_UNKNOWN);
+    }
+
+    private Optional<RecoveryCost> withNothingMissing(GtidSet executed) {
+        Baseline baseline = cost.baseline().orElse(null);
+        if (baseline == null
+                || cost.verdict() != Verdict.POSSIBLY_LOST
+                || cost.transactions().isPresent()
+                || !server.isReadOnly()
+                || server.semiSync().waitingCommits() > 0
+                || !UnreplicatedTransactions.of(executed, baseline.held()).isEmpty()) {
+            return Optional.empty();
+        }
+        GtidSet ownTransactions =
+                UnreplicatedTransactions.writtenBy(baseline.held(), server.serverUuid(), server.serverId());
+        boolean hasKeptEveryCommit = executed.contains(ownTransactions)
+                && !executed.isEmpty()
+                && (!Restarts.mayHaveStartedAfter(
+                                returned.observation(), recovery.startedAt().minus(RECENT))
+                        || (baseline.wasDurable() && SettingRule.syncsEveryCommit(server.settings())));
+        if (hasKeptEveryCommit) {
+            return Optional.of(cost.corrected(Reason.OLD_PRIMARY_COMPARED, Optional.empty()));
+        }
+        return baseline.wasDurable() || cost.isAlarming()
+                ? Optional.empty()
+                : Optional.of(cost.corrected(Reason.OLD_PRIMARY_NOT_DURABLE, Optional.empty()));
+    }
+}

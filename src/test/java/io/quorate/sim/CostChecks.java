@@ -1,0 +1,195 @@
+package io.quorate.sim;
+
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.Transition;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryCost.Verdict;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Write;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks {@link Invariant#COST} against what the clients saw: when a cost is stated or corrected, and at the end. */
+final class CostChecks implements SimRaft.Listener {
+
+    private final Simulation sim;
+    private final EventLoop loop;
+
+    /** By recovery UID. The successor may be erased later. */
+    private final Map<String, Set<Long>> writesOfSuccessor = new HashMap<>();
+
+    CostChecks(Simulation sim, EventLoop loop) {
+        this.sim = sim;
+        this.loop = loop;
+    }
+
+    @Override
+    public void committed(String node, Change change, Transition transition) {
+        String uid = change instanceof RecoveryChange.ResolveRecovery resolution
+                ? resolution.uid()
+                : change instanceof RecoveryChange.CorrectCost correction ? correction.uid() : "";
+        transition
+                .state()
+                .recoveries()
+                .recovery(uid)
+                .filter(recovery -> transition.outcome().isDone() && isJudged(recovery))
+                .ifPresent(recovery -> {
+                    writesOfSuccessor.putIfAbsent(
+                            uid, Set.copyOf(successor(recovery).heldWrites()));
+                    falseStatement(recovery).ifPresent(loop::fail);
+                });
+    }
+
+    private boolean isJudged(RecoveryRecord recovery) {
+        return recovery.kind().replacesPrimary()
+                && recovery.successor().isPresent()
+                && recovery.result().flatMap(RecoveryRecord.Result::cost).isPresent()
+                && !sim.checkedCluster(oldPrimary(recovery)).hasTampering();
+    }
+
+    private Optional<InvariantViolation> falseStatement(RecoveryRecord recovery) {
+        RecoveryCost cost = recovery.cost().orElseThrow();
+        if (cost.verdict() == Verdict.NOTHING_LOST) {
+            return missingWrites(recovery).stream()
+                    .filter(write -> !isEvidenceStillToCome(write, recovery))
+                    .findFirst()
+                    .map(write -> violation(recovery, "the successor lacks " + write));
+        }
+        if (cost.verdict() != Verdict.LOST || sim.faults().mayReuseGtids(sim.checkedCluster(oldPrimary(recovery)))) {
+            return Optional.empty();
+        }
+        List<Write> named = sim.network().writes().stream()
+                .filter(write ->
+                        write.gtid().filter(gtid -> namesExactly(cost, gtid)).isPresent())
+                .toList();
+        Optional<InvariantViolation> present = named.stream()
+                .filter(write -> successor(recovery).hasRowOf(write))
+                // A server that was named for a restart may get the transactions back, which is no reason to be silent.
+                .filter(write -> !sim.faults().hasLostData(successor(recovery)))
+                .findFirst()
+                .map(write -> violation(recovery, "the successor has " + write));
+        long lastNamedNanos = named.stream()
+                .filter(write -> write.server() == oldPrimary(recovery))
+                .mapToLong(Write::loggedAtNanos)
+                .max()
+                .orElse(0);
+        return present.or(() -> missingWrites(recovery).stream()
+                .filter(write -> write.loggedAtNanos() < lastNamedNanos
+                        && !covers(cost, write)
+                        && !isEvidenceStillToCome(write, recovery))
+                .findFirst()
+                .map(write -> violation(recovery, "the earlier " + write + " is missing too")));
+    }
+
+    /** No failover can foresee a restart that loses data, or one after which the old primary takes writes again. */
+    private boolean isEvidenceStillToCome(Write write, RecoveryRecord recovery) {
+        return sim.faults().outages(successor(recovery)).stream().anyMatch(period -> period.hasLostData)
+                || sim.faults().outages(write.server()).stream()
+                        .anyMatch(period -> period.restartsWritable && period.endNanos <= write.loggedAtNanos());
+    }
+
+    /** Once an old primary is back and has not rejoined, the cost must account for the acknowledged commits that it holds. */
+    Optional<InvariantViolation> finalViolation() {
+        return sim.recoveries().stream()
+                .filter(recovery -> writesOfSuccessor.containsKey(recovery.uid()) && isJudged(recovery))
+                .filter(this::canBeCompared)
+                .flatMap(recovery -> missingWrites(recovery).stream()
+                        .filter(write -> write.server().hasRowOf(write)
+                                && write.server()
+                                        .executed()
+                                        .contains(write.gtid().orElseThrow()))
+                        .filter(write -> recovery.cost()
+                                .filter(cost -> cost.verdict() != Verdict.NOTHING_LOST && covers(cost, write))
+                                .isEmpty())
+                        .map(write -> violation(recovery, "only the returned primary has " + write)))
+                .findFirst();
+    }
+
+    private boolean canBeCompared(RecoveryRecord recovery) {
+        return !sim.faults().mayReuseGtids(sim.checkedCluster(oldPrimary(recovery)))
+                && sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .of(recovery.failure().key())
+                        .filter(status -> status.recoveryUid().equals(recovery.uid()))
+                        .filter(ServerStatus::isLeftBehind)
+                        .filter(status -> isReachable(sim.network().server(status.primary())))
+                        .isPresent()
+                && isReachable(oldPrimary(recovery));
+    }
+
+    private boolean isReachable(SimServer server) {
+        return server.isRunning() && sim.faults().ongoingOutage(server).isEmpty();
+    }
+
+    /** The commits that the old primary has acknowledged in the term that this recovery has ended. */
+    private List<Write> missingWrites(RecoveryRecord recovery) {
+        SimServer oldPrimary = oldPrimary(recovery);
+        Set<Long> held = writesOfSuccessor.getOrDefault(recovery.uid(), Set.of());
+        List<RecoveryRecord> promotions = sim.recoveries().stream()
+                .filter(other ->
+                        other.kind().replacesPrimary() && other.successor().equals(Optional.of(oldPrimary.key())))
+                .toList();
+        long termStart = promotions.stream()
+                .filter(other -> other.id() < recovery.id())
+                .mapToLong(other -> Invariants.toSimulatedNanos(other.startedAt()))
+                .max()
+                .orElse(0);
+        long nextTermStart = promotions.stream()
+                .filter(other -> other.id() > recovery.id())
+                .mapToLong(other -> Invariants.toSimulatedNanos(other.startedAt()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return sim.network().writes().stream()
+                .filter(write -> write.server() == oldPrimary
+                        && write.isAcknowledged()
+                        && write.gtid().isPresent())
+                .filter(write -> !write.wasLoggedByReplica() && !held.contains(write.id()))
+                .filter(write -> write.loggedAtNanos() >= termStart && write.loggedAtNanos() < nextTermStart)
+                .filter(write -> !successor(recovery).hasRowOf(write))
+                .filter(write -> !successor(recovery).hasDeletedRows())
+                .toList();
+    }
+
+    private static Optional<GtidSet> named(RecoveryCost cost) {
+        return cost.transactions().flatMap(loss -> GtidSet.tryParse(loss.transactions()));
+    }
+
+    private static boolean covers(RecoveryCost cost, Write write) {
+        return named(cost)
+                .filter(set -> set.contains(write.gtid().orElseThrow()))
+                .isPresent();
+    }
+
+    /** A MariaDB position does not say where the named transactions begin. */
+    private static boolean namesExactly(RecoveryCost cost, GtidSet gtid) {
+        return named(cost)
+                .filter(set -> set.fold(
+                        mySql -> mySql.contains(gtid),
+                        mariaDb -> mariaDb.lastGtids().stream()
+                                .anyMatch(last -> last.toString().equals(gtid.toString()))))
+                .isPresent();
+    }
+
+    private SimServer oldPrimary(RecoveryRecord recovery) {
+        return sim.network().server(recovery.failure().key());
+    }
+
+    private SimServer successor(RecoveryRecord recovery) {
+        return sim.network().server(recovery.successor().orElseThrow());
+    }
+
+    private static InvariantViolation violation(RecoveryRecord recovery, String truth) {
+        return new InvariantViolation(
+                Invariant.COST,
+                "recovery " + recovery.id() + " states \""
+                        + recovery.cost().orElseThrow().describe() + "\", but " + truth);
+    }
+}
