@@ -1,5 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
+import io.quorate.model.Observation;
+import java.util.Set;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
@@ -50,7 +52,7 @@ final class CostRule {
         ServerStatus status = facts.status()
                 .filter(found -> found.isLeftBehind() && found.failed().equals(found.key()))
                 .orElse(null);
-        if (status == null || facts.tag(PendingCopy.TAG).isPresent()) {
+        if (status == null) {
             return Optional.empty();
         }
         return facts.state()
@@ -77,20 +79,36 @@ final class CostRule {
         if (recorded != null && recorded.isReplacedBy(server)) {
             return Optional.empty();
         }
-        return server.gtid()
-                .executed()
-                .flatMap(executed -> facts.reachableInstance(status.primary())
-                        .flatMap(primary -> missingOn(primary, executed)
-                                .map(missing -> withMissing(missing, primary))
-                                .orElseGet(() -> withNothingMissing(executed))))
+        GtidSet executed = server.gtid().executed().orElse(null);
+        Instance primary = currentPrimary().orElse(null);
+        if (executed == null || primary == null || primary.upstream().equals(Optional.of(facts.key()))) {
+            return Optional.empty();
+        }
+        return missingOn(primary, executed)
+                .map(missing -> withMissing(missing, primary))
+                .orElseGet(() -> withNothingMissing(executed))
                 .filter(corrected -> !corrected.equals(cost))
                 .map(corrected -> new ServerRepair.Commit(
                         new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
     }
 
+    /** With a baseline, any probe will do. The rejoin does not wait for a new one either. */
+    private Optional<Instance> currentPrimary() {
+        return cost.baseline().isPresent()
+                ? Optional.ofNullable(facts.observations().get(status.primary())).flatMap(Observation::instance)
+                : facts.probedSince(status.primary(), recovery.ended().orElseThrow());
+    }
+
     private Optional<GtidSet> missingOn(Instance primary, GtidSet executed) {
-        GtidSet unknownAtPromotion =
-                cost.baseline().map(Baseline::held).map(executed::subtract).orElse(executed);
+        // The server may have replicated or copied transactions that are newer than the primary's probe.
+        GtidSet unknownAtPromotion = cost.baseline()
+                .filter(baseline -> !server.isReplica())
+                .map(baseline -> executed.subtract(baseline.held()))
+                .map(later -> later.<GtidSet>fold(
+                        mySql -> mySql.subtract(writtenBy(primary, mySql)),
+                        mariaDb -> mariaDb.withoutServers(Set.of(primary.serverId()))))
+                .orElseGet(() -> writtenBy(
+                        server, cost.baseline().map(Baseline::held).map(executed::subtract).orElse(executed)));
         Optional<GtidSet> reused = LostTransactions.gtidsReusedByFormerPrimary(
                 returned, primary, facts.state().recoveries().failoverStart(status));
         return primary.gtid()
@@ -98,6 +116,10 @@ final class CostRule {
                 .map(held -> UnreplicatedTransactions.of(unknownAtPromotion, held))
                 .map(errant -> reused.map(errant::union).orElse(errant))
                 .filter(missing -> !missing.isEmpty());
+    }
+
+    private static GtidSet writtenBy(Instance writer, GtidSet gtids) {
+        return UnreplicatedTransactions.writtenBy(gtids, writer.serverUuid(), writer.serverId());
     }
 
     private Optional<RecoveryCost> withMissing(GtidSet missing, Instance primary) {
@@ -129,14 +151,13 @@ final class CostRule {
         if (baseline == null
                 || cost.verdict() != Verdict.POSSIBLY_LOST
                 || cost.transactions().isPresent()
+                || facts.tag(PendingCopy.TAG).isPresent()
                 || !server.isReadOnly()
                 || server.semiSync().waitingCommits() > 0
                 || !UnreplicatedTransactions.of(executed, baseline.held()).isEmpty()) {
             return Optional.empty();
         }
-        GtidSet ownTransactions =
-                UnreplicatedTransactions.writtenBy(baseline.held(), server.serverUuid(), server.serverId());
-        boolean hasKeptEveryCommit = executed.contains(ownTransactions)
+        boolean hasKeptEveryCommit = executed.contains(writtenBy(server, baseline.held()))
                 && !executed.isEmpty()
                 && (!Restarts.mayHaveStartedAfter(
                                 returned.observation(), recovery.startedAt().minus(RECENT))
