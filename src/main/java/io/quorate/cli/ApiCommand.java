@@ -55,6 +55,10 @@ final class ApiCommand {
                 terminal.err().println("Warning: " + TerminalText.escapeSingleLine(warning.asText()));
             }
             if (command.format().equals("successor") && !output.isLegacySyntax() && output.mode() != OutputMode.JSON) {
+                Optional.of(response.value().path("Cost").path("Summary").asText())
+                        .filter(summary -> !summary.isEmpty())
+                        .map(TerminalText::escapeSingleLine)
+                        .ifPresent(terminal.err()::println);
                 writeOutage(response).map(TerminalText::escapeSingleLine).ifPresent(terminal.err()::println);
             }
             if (command.format().equals("sql")) {

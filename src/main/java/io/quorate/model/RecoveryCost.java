@@ -49,7 +49,7 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
                 "the old primary could commit without a replica, so only that server can show what its last commits were"),
         OLD_PRIMARY_NOT_SEEN(
                 Verdict.POSSIBLY_LOST,
-                "every commit waited for a replica, but the old primary may have ended those waits since"),
+                "every commit waited for a replica, but only the old primary can show that it has not ended those waits"),
         REPLICA_NOT_STOPPED(
                 Verdict.POSSIBLY_LOST,
                 "a semi-sync replica may have acknowledged commits that the failover could not see"),
@@ -82,10 +82,17 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
      * been given the missing GTIDs as empty transactions.
      *
      * @param successorsGtids what the successor had at its promotion
+     * @param serverId the old primary's {@link ServerIdentity#id}
+     * @param writableAt when its last successful probe began, if that probe found it writable
      * @param wasDurable whether the old primary synced every commit to disk
      * @param wasSemiSync whether its commits waited for a replica
      */
-    public record Baseline(String successorsGtids, boolean wasDurable, boolean wasSemiSync) {
+    public record Baseline(
+            String successorsGtids,
+            String serverId,
+            Optional<Instant> writableAt,
+            boolean wasDurable,
+            boolean wasSemiSync) {
 
         public GtidSet held() {
             return GtidSet.parse(successorsGtids);
@@ -105,12 +112,16 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
         return new RecoveryCost(newReason, newTransactions, baseline);
     }
 
+    /** Empty if no transactions are named, or only a range of the binary log. */
+    public Optional<GtidSet> namedGtids() {
+        return transactions
+                .filter(loss -> loss.count().isPresent())
+                .flatMap(loss -> GtidSet.tryParse(loss.transactions()));
+    }
+
     /** The transactions that this cost names, together with further ones. */
     public Loss including(GtidSet missing, Instant at) {
-        Optional<GtidSet> named = transactions
-                .filter(loss -> loss.count().isPresent())
-                .flatMap(loss -> GtidSet.tryParse(loss.transactions()))
-                .filter(missing.getClass()::isInstance);
+        Optional<GtidSet> named = namedGtids().filter(missing.getClass()::isInstance);
         if (named.filter(gtids -> gtids.contains(missing)).isPresent()) {
             return transactions.orElseThrow();
         }
@@ -126,7 +137,9 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
 
     /** Whether there are signs of a loss. Missing evidence alone, as after any asynchronous failover, is no such sign. */
     public boolean isAlarming() {
-        return verdict() == Verdict.LOST || reason == Reason.GUARANTEE_IN_DOUBT;
+        return verdict() == Verdict.LOST
+                || reason == Reason.GUARANTEE_IN_DOUBT
+                || reason == Reason.ACKNOWLEDGEMENT_UNKNOWN;
     }
 
     /** One sentence that begins with the verdict, without a full stop. */

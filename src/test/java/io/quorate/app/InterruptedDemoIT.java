@@ -185,6 +185,7 @@ class InterruptedDemoIT {
                 .content()
                 .contains("Killing the Raft leader", "has both rows", "Exactly one recovery ran, on ")
                 .contains("has set up lossless semi-sync", "a replica, and it has both rows")
+                .contains("Cost of the failover: ")
                 .doesNotContain(" INFO ")
                 .doesNotContain(" WARN ");
     }

@@ -83,6 +83,7 @@ final class CostChecks implements SimRaft.Listener {
         return present.or(() -> missingWrites(recovery).stream()
                 .filter(write -> write.loggedAtNanos() < lastNamedNanos
                         && !covers(cost, write)
+                        && (write.server().hasRowOf(write) || !sim.faults().hasLostData(write.server()))
                         && !isEvidenceStillToCome(write, recovery))
                 .findFirst()
                 .map(write -> violation(recovery, "the earlier " + write + " is missing too")));

@@ -12,12 +12,14 @@ import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.WaitEnd;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each recovery states what it has cost, and later probes correct that. */
@@ -235,6 +237,62 @@ class RecoveryCostTest {
                     .hasSize(2)
                     .allMatch(recovery -> recovery.cost().orElseThrow().verdict() == Verdict.NOTHING_LOST);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aLosslessPrimaryThatIsSeenToCrashCostsNothingDespiteItsWaitingCommit(Flavor flavor) {
+        lossless(flavor, script -> {
+            Simulation sim = script.sim();
+            Write write = beginWaitingCommit(sim);
+            failOver(sim);
+            assertThat(cost(sim).reason()).isEqualTo(Reason.SEMI_SYNC);
+
+            returnOldPrimary(sim, 0);
+
+            assertThat(write.isAcknowledged()).isFalse();
+            assertThat(cost(sim).reason()).isEqualTo(Reason.NEVER_ACKNOWLEDGED);
+            assertThat(isLossReported(sim)).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true", "MYSQL, false", "MARIADB, false"})
+    void theCostOfACutOffLosslessPrimaryDependsOnHowItsWaitsHaveEnded(Flavor flavor, boolean isShutDown) {
+        lossless(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
+            Write write = sim.network().addClient("local").write(sim.server("db1"));
+            assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
+                    .isTrue();
+            sim.sleep(SEVERAL_PROBES);
+            assertThat(cost(sim).reason()).isEqualTo(Reason.OLD_PRIMARY_NOT_SEEN);
+            assertThat(isLossReported(sim)).isFalse();
+
+            if (isShutDown) {
+                sim.server("db1").endWaits(WaitEnd.SHUTDOWN);
+                sim.server("db1").finishShutdown();
+            } else {
+                sim.server("db1").kill();
+            }
+            sim.server("db1").start(/* writable= */ false);
+            sim.faults().endOutage("db1");
+            sim.sleep(SEVERAL_PROBES);
+
+            assertThat(write.isAcknowledged()).isEqualTo(isShutDown);
+            assertThat(cost(sim).reason())
+                    .isEqualTo(isShutDown ? Reason.FOUND_ON_OLD_PRIMARY : Reason.ACKNOWLEDGEMENT_UNKNOWN);
+            assertNames(cost(sim), write);
+            assertThat(isLossReported(sim)).isTrue();
+        });
+    }
+
+    private static Write beginWaitingCommit(Simulation sim) {
+        sim.faults().delayReceiver("db2", Duration.ofSeconds(1));
+        sim.faults().delayReceiver("db3", Duration.ofSeconds(1));
+        Write write = sim.network().addClient("waiting").write(sim.server("db1"));
+        sim.sleep(Duration.ofMillis(20));
+        return write;
     }
 
     @Test

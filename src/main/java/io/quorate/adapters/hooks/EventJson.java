@@ -48,6 +48,7 @@ final class EventJson {
         event.set("failure", failure(context.failure()));
         event.set("cluster", cluster(context.cluster()));
         event.put("isSuccessful", context.successor().isPresent());
+        context.cost().ifPresent(cost -> event.put("cost", cost.name().toLowerCase(java.util.Locale.ROOT)));
         event.set("lostReplicas", keys(context.lostReplicas()));
         context.successor()
                 .ifPresentOrElse(

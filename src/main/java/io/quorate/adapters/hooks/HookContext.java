@@ -1,6 +1,7 @@
 package io.quorate.adapters.hooks;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryCost;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param lostReplicas the replicas that could not be moved below the successor; empty until the replicas have
  *     been moved
  * @param successor the promoted server, or the intended one in a planned takeover; empty if unknown
+ * @param cost empty until the recovery has ended
  */
 public record HookContext(
         Failure failure,
@@ -23,7 +25,8 @@ public record HookContext(
         String recoveryUid,
         String command,
         List<InstanceKey> lostReplicas,
-        Optional<Successor> successor)
+        Optional<Successor> successor,
+        Optional<RecoveryCost.Verdict> cost)
         implements HookValues {
 
     public HookContext {
@@ -32,19 +35,24 @@ public record HookContext(
 
     /** The context of an automatic recovery that has no outcome yet. */
     public static HookContext of(Failure failure, ReplicationCluster cluster, String node, String recoveryUid) {
-        return new HookContext(failure, cluster, node, recoveryUid, "", List.of(), Optional.empty());
+        return new HookContext(failure, cluster, node, recoveryUid, "", List.of(), Optional.empty(), Optional.empty());
     }
 
     public HookContext withCommand(String newCommand) {
-        return new HookContext(failure, cluster, node, recoveryUid, newCommand, lostReplicas, successor);
+        return new HookContext(failure, cluster, node, recoveryUid, newCommand, lostReplicas, successor, cost);
     }
 
     public HookContext withLostReplicas(List<InstanceKey> newLostReplicas) {
-        return new HookContext(failure, cluster, node, recoveryUid, command, newLostReplicas, successor);
+        return new HookContext(failure, cluster, node, recoveryUid, command, newLostReplicas, successor, cost);
     }
 
     public HookContext withSuccessor(Successor newSuccessor) {
-        return new HookContext(failure, cluster, node, recoveryUid, command, lostReplicas, Optional.of(newSuccessor));
+        return new HookContext(
+                failure, cluster, node, recoveryUid, command, lostReplicas, Optional.of(newSuccessor), cost);
+    }
+
+    public HookContext withCost(Optional<RecoveryCost.Verdict> newCost) {
+        return new HookContext(failure, cluster, node, recoveryUid, command, lostReplicas, successor, newCost);
     }
 
     @Override

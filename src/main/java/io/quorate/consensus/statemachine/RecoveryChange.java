@@ -313,9 +313,10 @@ public sealed interface RecoveryChange extends Change {
             if (wasLost && !isLost) {
                 return Transition.refused(state, "recovery " + uid + " has lost commits, which is final");
             }
+            boolean isWorse = (isLost && !wasLost) || (cost.isAlarming() && !expected.isAlarming());
             ReplicatedState corrected = state.with(state.recoveries()
                     .withCost(recovery, cost)
-                    .withRecoveries(r -> isLost && !wasLost && r.uid().equals(uid), RecoveryRecord::unacknowledged)
+                    .withRecoveries(r -> isWorse && r.uid().equals(uid), RecoveryRecord::unacknowledged)
                     .withStep(uid, at, "the cost is corrected. " + cost.describe()));
             return recovery.successor()
                     .filter(successor -> cost.verdict() == RecoveryCost.Verdict.NOTHING_LOST

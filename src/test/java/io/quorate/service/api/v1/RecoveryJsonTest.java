@@ -114,7 +114,8 @@ class RecoveryJsonTest {
                         "ProcessingNodeHostname":"node1","ProcessingNodeToken":"","Acknowledged":true,\
                         "AcknowledgedAt":"2026-03-01 10:20:30","AcknowledgedBy":"me","AcknowledgedComment":"seen",\
                         "LastDetectionId":6,"RelatedRecoveryId":0,"Type":"MasterRecovery",\
-                        "RecoveryType":"MasterRecoveryGTID"}""");
+                        "RecoveryType":"MasterRecoveryGTID","Cost":{"Verdict":"possibly_lost","Reason":"not_recorded",\
+                        "Summary":"Commits possibly lost: the recovery has recorded no evidence","Transactions":""}}""");
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.quorate.control.act.reconcile.plan;
 
-import io.quorate.model.Observation;
-import java.util.Set;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Baseline;
 import io.quorate.model.RecoveryCost.Reason;
@@ -15,22 +15,19 @@ import io.quorate.model.RecoveryCost.Verdict;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.Restarts;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.SettingRule;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import io.quorate.model.health.LosslessEnd;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Corrects the cost of a recovery from the probes of the primary that it has replaced. The rule precedes the rejoin,
  * because a rewind or a copy erases the evidence. Transactions that a cost has named stay named for the same reason.
  */
 final class CostRule {
-
-    /** A restart within this time before the recovery may be the failure itself. */
-    private static final Duration RECENT = Duration.ofHours(1);
 
     private final ServerFacts facts;
     private final ServerStatus status;
@@ -75,13 +72,12 @@ final class CostRule {
     }
 
     private Optional<ServerRepair> correction() {
-        LastKnownServer recorded = facts.state().fleet().lastKnown().get(facts.key());
-        if (recorded != null && recorded.isReplacedBy(server)) {
-            return Optional.empty();
-        }
         GtidSet executed = server.gtid().executed().orElse(null);
         Instance primary = currentPrimary().orElse(null);
-        if (executed == null || primary == null || primary.upstream().equals(Optional.of(facts.key()))) {
+        if (executed == null
+                || primary == null
+                || !isOldPrimary(executed)
+                || primary.upstream().equals(Optional.of(facts.key()))) {
             return Optional.empty();
         }
         return missingOn(primary, executed)
@@ -92,10 +88,24 @@ final class CostRule {
                         new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
     }
 
+    /** Another server may answer at the address. Unrelated MariaDB servers often share a {@code server_id}. */
+    private boolean isOldPrimary(GtidSet executed) {
+        LastKnownServer recorded = facts.state().fleet().lastKnown().get(facts.key());
+        return cost.baseline()
+                .map(baseline ->
+                        baseline.serverId().equals(ServerIdentity.of(server).id())
+                                && (!server.serverUuid().isEmpty()
+                                        || baseline.held().isEmpty()
+                                        || !UnreplicatedTransactions.commonPart(executed, baseline.held())
+                                                .isEmpty()))
+                .orElseGet(() -> recorded != null && recorded.isSameServer(server));
+    }
+
     /** With a baseline, any probe will do. The rejoin does not wait for a new one either. */
     private Optional<Instance> currentPrimary() {
         return cost.baseline().isPresent()
-                ? Optional.ofNullable(facts.observations().get(status.primary())).flatMap(Observation::instance)
+                ? Optional.ofNullable(facts.observations().get(status.primary()))
+                        .flatMap(Observation::instance)
                 : facts.probedSince(status.primary(), recovery.ended().orElseThrow());
     }
 
@@ -108,7 +118,11 @@ final class CostRule {
                         mySql -> mySql.subtract(writtenBy(primary, mySql)),
                         mariaDb -> mariaDb.withoutServers(Set.of(primary.serverId()))))
                 .orElseGet(() -> writtenBy(
-                        server, cost.baseline().map(Baseline::held).map(executed::subtract).orElse(executed)));
+                        server,
+                        cost.baseline()
+                                .map(Baseline::held)
+                                .map(executed::subtract)
+                                .orElse(executed)));
         Optional<GtidSet> reused = LostTransactions.gtidsReusedByFormerPrimary(
                 returned, primary, facts.state().recoveries().failoverStart(status));
         return primary.gtid()
@@ -136,14 +150,23 @@ final class CostRule {
 
     /** Whether clients saw transactions succeed that no replica has acknowledged. Empty while that is still being decided. */
     private Optional<Reason> ofWaitingCommits(GtidSet missing, Instance primary) {
-        boolean isProven = LosslessEnd.of(returned)
-                .filter(end -> LosslessEnd.provesUnacknowledged(
-                        returned,
-                        missing,
-                        primary,
-                        server.gtid().binlogStart().filter(start -> end.isFollowedBy(start.file()))))
-                .isPresent();
-        return Optional.of(isProven ? Reason.NEVER_ACKNOWLEDGED : Reason.ACKNOWLEDGEMENT_UNKNOWN);
+        if (LosslessEnd.of(returned)
+                .filter(end -> end.awaitsEvidence(returned.observation(), status))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        Optional<GtidSet> named = cost.namedGtids();
+        // A rewind or a second restart ends the evidence, but not what it has shown.
+        boolean isAlreadyJudged = named.filter(gtids -> gtids.contains(missing)).isPresent();
+        return switch (LosslessEnd.wereUnacknowledged(returned, missing, primary)) {
+            case PROVEN ->
+                named.map(missing::contains).orElse(true) ? Optional.of(Reason.NEVER_ACKNOWLEDGED) : Optional.empty();
+            case REFUTED -> Optional.of(Reason.FOUND_ON_OLD_PRIMARY);
+            case UNKNOWN ->
+                isAlreadyJudged && cost.reason() == Reason.NEVER_ACKNOWLEDGED
+                        ? Optional.empty()
+                        : Optional.of(Reason.ACKNOWLEDGEMENT_UNKNOWN);
+        };
     }
 
     private Optional<RecoveryCost> withNothingMissing(GtidSet executed) {
@@ -157,15 +180,16 @@ final class CostRule {
                 || !UnreplicatedTransactions.of(executed, baseline.held()).isEmpty()) {
             return Optional.empty();
         }
+        boolean hasKeptRunning = baseline.writableAt()
+                .filter(time -> !Restarts.mayHaveStartedAfter(returned.observation(), time))
+                .isPresent();
         boolean hasKeptEveryCommit = executed.contains(writtenBy(server, baseline.held()))
                 && !executed.isEmpty()
-                && (!Restarts.mayHaveStartedAfter(
-                                returned.observation(), recovery.startedAt().minus(RECENT))
-                        || (baseline.wasDurable() && SettingRule.syncsEveryCommit(server.settings())));
+                && (hasKeptRunning || (baseline.wasDurable() && SettingRule.syncsEveryCommit(server.settings())));
         if (hasKeptEveryCommit) {
             return Optional.of(cost.corrected(Reason.OLD_PRIMARY_COMPARED, Optional.empty()));
         }
-        return baseline.wasDurable() || cost.isAlarming()
+        return baseline.wasDurable() || hasKeptRunning || cost.isAlarming()
                 ? Optional.empty()
                 : Optional.of(cost.corrected(Reason.OLD_PRIMARY_NOT_DURABLE, Optional.empty()));
     }

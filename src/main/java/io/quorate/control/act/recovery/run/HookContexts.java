@@ -5,6 +5,7 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import java.time.Instant;
@@ -77,7 +78,9 @@ public final class HookContexts {
     }
 
     public static HookContext afterRecovery(HookContext initialContext, RecoveryRecord.Result result) {
-        HookContext context = initialContext.withLostReplicas(result.lostReplicas());
+        HookContext context = initialContext
+                .withLostReplicas(result.lostReplicas())
+                .withCost(result.cost().map(RecoveryCost::verdict));
         if (result.successor().isEmpty()) {
             return context;
         }

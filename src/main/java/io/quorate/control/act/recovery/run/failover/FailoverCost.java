@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.control.act.recovery.plan.failover.LastWrites;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
+import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.Instance;
@@ -10,6 +11,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Reason;
 import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.SettingRule;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -37,10 +39,7 @@ final class FailoverCost {
 
     RecoveryCost of(LossReport risks, UnmeasuredServers unmeasured) {
         RecoveryCost cost = new RecoveryCost(
-                Reason.GUARANTEE_IN_DOUBT,
-                successor.plan.loss(),
-                successor.executedGtids.map(
-                        held -> new RecoveryCost.Baseline(held.toLine(), wasDurable(), wasSemiSync())));
+                Reason.GUARANTEE_IN_DOUBT, successor.plan.loss(), successor.executedGtids.flatMap(this::baseline));
         if (risks.hasKnownLoss()) {
             Optional<Loss> missing = missingTransactions(unmeasured);
             Reason reason = successor.restartLoss.isPresent() ? Reason.SUCCESSOR_RESTARTED : Reason.NOT_REPLICATED;
@@ -62,9 +61,24 @@ final class FailoverCost {
         return wereAllStopped ? whileCommitsWaited() : Reason.REPLICA_NOT_STOPPED;
     }
 
-    /** The successor has every commit that a replica has acknowledged. */
+    /** The successor has every commit that a replica has acknowledged. A process that lives on can end its waits without one. */
     private Reason whileCommitsWaited() {
-        return Reason.SEMI_SYNC;
+        return new PromotionChanges(context.request(), context.policy())
+                        .observedDeath(context.services())
+                        .isPresent()
+                ? Reason.SEMI_SYNC
+                : Reason.OLD_PRIMARY_NOT_SEEN;
+    }
+
+    private Optional<RecoveryCost.Baseline> baseline(GtidSet held) {
+        return oldPrimary
+                .instance()
+                .map(server -> new RecoveryCost.Baseline(
+                        held.toLine(),
+                        ServerIdentity.of(server).id(),
+                        oldPrimary.observation().lastSeen().filter(time -> !server.isReadOnly()),
+                        wasDurable(),
+                        server.semiSync().sourceEnabled()));
     }
 
     private boolean hasLastCommit() {
@@ -125,13 +139,6 @@ final class FailoverCost {
         return oldPrimary
                 .instance()
                 .filter(server -> SettingRule.syncsEveryCommit(server.settings()))
-                .isPresent();
-    }
-
-    private boolean wasSemiSync() {
-        return oldPrimary
-                .instance()
-                .filter(server -> server.semiSync().sourceEnabled())
                 .isPresent();
     }
 }
