@@ -61,6 +61,9 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
         ACKNOWLEDGEMENT_UNKNOWN(
                 Verdict.POSSIBLY_LOST,
                 "the successor lacks transactions of the old primary, and nothing shows whether clients saw them succeed"),
+        GTIDS_REUSED(
+                Verdict.POSSIBLY_LOST,
+                "the old primary may have taken commits under GTIDs that it had used before its restart"),
         PROMOTION_UNFINISHED(Verdict.POSSIBLY_LOST, "a promotion was begun, and neither completed nor fully undone"),
         NOT_RECORDED(Verdict.POSSIBLY_LOST, "the recovery has recorded no evidence"),
 
@@ -139,7 +142,8 @@ public record RecoveryCost(Reason reason, Optional<Loss> transactions, Optional<
     public boolean isAlarming() {
         return verdict() == Verdict.LOST
                 || reason == Reason.GUARANTEE_IN_DOUBT
-                || reason == Reason.ACKNOWLEDGEMENT_UNKNOWN;
+                || reason == Reason.ACKNOWLEDGEMENT_UNKNOWN
+                || reason == Reason.GTIDS_REUSED;
     }
 
     /** One sentence that begins with the verdict, without a full stop. */

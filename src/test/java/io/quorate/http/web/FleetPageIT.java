@@ -15,7 +15,11 @@ import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Downtime;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -234,6 +238,24 @@ class FleetPageIT {
                 .hasValueSatisfying(
                         acknowledgement -> assertThat(acknowledgement.comment()).isEqualTo("power supply replaced"));
         assertNoConsoleMessages();
+    }
+
+    @Test
+    void aRecoveryLeadsWithItsCostAndFollowsACorrection() {
+        open("#/cluster/shop");
+        node.beginRecovery("connection refused");
+        node.endRecovery(612, "db2", "db3");
+        eventually(() ->
+                assertThat(browser.text(".recovery.warning .recovery-title")).startsWith("Commits possibly lost"));
+
+        node.correctCost(RecoveryCost.of(RecoveryCost.Reason.FOUND_ON_OLD_PRIMARY)
+                .corrected(
+                        RecoveryCost.Reason.FOUND_ON_OLD_PRIMARY,
+                        Optional.of(new RecoveryRecord.Loss("0-1-7", Optional.of(2L), Instant.EPOCH))));
+
+        eventually(() ->
+                assertThat(browser.text(".recovery.failing .recovery-title")).startsWith("Commits lost"));
+        assertThat(browser.text(".recovery-cost")).contains("0-1-7");
     }
 
     @Test

@@ -174,7 +174,9 @@ class OperatorJourneyIT {
         user.sees(".readiness[data-state=ready]");
         replica1.kill();
         user.sees(cardSelector(replica1) + ".former.failing");
-        user.eventually(() -> assertThat(browser.texts(".recovery.ok")).hasSize(2));
+        user.eventually(() -> assertThat(browser.texts(".recovery.warning")).hasSize(1));
+        user.sees(".recovery.warning .recovery-head", "Commits possibly lost");
+        user.sees(".recovery.ok .recovery-head", "Nothing lost");
         SandboxServer newPrimary = originalPrimary.reportsReadOnly() ? replica2 : originalPrimary;
         user.sees(cardSelector(newPrimary) + ".primary.ok");
         user.seesNo(".clusters");

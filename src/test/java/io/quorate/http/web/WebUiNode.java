@@ -32,6 +32,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.jobs.JobPreview;
@@ -162,6 +163,15 @@ final class WebUiNode implements AutoCloseable {
                 List.of(SampleServers.key(lostReplica)),
                 List.of());
         apply(new RecoveryChange.ResolveRecovery(RECOVERY_UID, result, NOW.plusMillis(millisAfterStart)));
+    }
+
+    void correctCost(RecoveryCost cost) {
+        RecoveryCost stated = log.state()
+                .recoveries()
+                .recovery(RECOVERY_UID)
+                .flatMap(RecoveryRecord::cost)
+                .orElseThrow();
+        apply(new RecoveryChange.CorrectCost(RECOVERY_UID, stated, cost, NOW.plusSeconds(60)));
     }
 
     private static <T> T await(CompletionStage<T> stage) {

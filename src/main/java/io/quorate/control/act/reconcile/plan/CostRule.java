@@ -82,7 +82,7 @@ final class CostRule {
         }
         return missingOn(primary, executed)
                 .map(missing -> withMissing(missing, primary))
-                .orElseGet(() -> withNothingMissing(executed))
+                .orElseGet(() -> mayHaveReusedGtids(primary) ? withReusedGtids() : withNothingMissing(executed))
                 .filter(corrected -> !corrected.equals(cost))
                 .map(corrected -> new ServerRepair.Commit(
                         new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
@@ -123,12 +123,9 @@ final class CostRule {
                                 .map(Baseline::held)
                                 .map(executed::subtract)
                                 .orElse(executed)));
-        Optional<GtidSet> reused = LostTransactions.gtidsReusedByFormerPrimary(
-                returned, primary, facts.state().recoveries().failoverStart(status));
         return primary.gtid()
                 .executed()
                 .map(held -> UnreplicatedTransactions.of(unknownAtPromotion, held))
-                .map(errant -> reused.map(errant::union).orElse(errant))
                 .filter(missing -> !missing.isEmpty());
     }
 
@@ -169,11 +166,25 @@ final class CostRule {
         };
     }
 
+    private boolean mayHaveReusedGtids(Instance primary) {
+        return LostTransactions.gtidsReusedByFormerPrimary(
+                        returned, primary, facts.state().recoveries().failoverStart(status))
+                .isPresent();
+    }
+
+    /** Names no transactions, because a reuse is often only suspected. */
+    private Optional<RecoveryCost> withReusedGtids() {
+        return cost.isAlarming()
+                ? Optional.empty()
+                : Optional.of(cost.corrected(Reason.GTIDS_REUSED, Optional.empty()));
+    }
+
     private Optional<RecoveryCost> withNothingMissing(GtidSet executed) {
         Baseline baseline = cost.baseline().orElse(null);
         if (baseline == null
                 || cost.verdict() != Verdict.POSSIBLY_LOST
                 || cost.transactions().isPresent()
+                || cost.reason() == Reason.GTIDS_REUSED
                 || facts.tag(PendingCopy.TAG).isPresent()
                 || !server.isReadOnly()
                 || server.semiSync().waitingCommits() > 0
