@@ -139,6 +139,19 @@ final class PlainOutput {
                         fence -> fence.path("instance").asText()
                                 + (fence.path("isConfirmed").asBoolean() ? " confirmed" : " pending") + " primary="
                                 + fence.path("primary").asText());
+            case "discarded" ->
+                mapElements(
+                        value.path("items"),
+                        discard -> String.join(
+                                "\t",
+                                discard.path("startedAt").asText(),
+                                discard.path("instance").asText(),
+                                discard.path("method").asText(),
+                                discard.path("state").asText(),
+                                discard.path("gtids").asText(),
+                                discard.path("keptGtids").asText(),
+                                discard.path("exportNode").asText("-"),
+                                discard.path("exportFile").asText("-")));
             case "quarantined" ->
                 mapElements(
                         value.path("items"),

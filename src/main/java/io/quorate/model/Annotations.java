@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param advertisedHost the host name that replicas should use for this server; empty to use the host of the server's
  *     key
  * @param losslessEnd present for a failed lossless primary that has not rejoined
+ * @param mayReissueGtids whether a {@link Discard} bars the server from promotion
  */
 public record Annotations(
         Optional<Downtime> downtime,
@@ -26,7 +27,8 @@ public record Annotations(
         Optional<PromotionRule> registeredRule,
         SortedMap<String, String> tags,
         String advertisedHost,
-        Optional<LosslessEnd> losslessEnd) {
+        Optional<LosslessEnd> losslessEnd,
+        boolean mayReissueGtids) {
 
     public static final Annotations NONE = new Annotations(
             Optional.empty(),
@@ -41,12 +43,39 @@ public record Annotations(
         tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
     }
 
+    /** For a server without discarded GTIDs. */
+    public Annotations(
+            Optional<Downtime> downtime,
+            Optional<ClusterDowntime> clusterDowntime,
+            Optional<Maintenance> maintenance,
+            Optional<PromotionRule> registeredRule,
+            SortedMap<String, String> tags,
+            String advertisedHost,
+            Optional<LosslessEnd> losslessEnd) {
+        this(
+                downtime,
+                clusterDowntime,
+                maintenance,
+                registeredRule,
+                tags,
+                advertisedHost,
+                losslessEnd,
+                /* mayReissueGtids= */ false);
+    }
+
     /** @param value empty to remove the tag */
     public Annotations withTag(String name, Optional<String> value) {
         SortedMap<String, String> changed = new TreeMap<>(tags);
         changed.compute(name, (key, oldValue) -> value.orElse(null));
         return new Annotations(
-                downtime, clusterDowntime, maintenance, registeredRule, changed, advertisedHost, losslessEnd);
+                downtime,
+                clusterDowntime,
+                maintenance,
+                registeredRule,
+                changed,
+                advertisedHost,
+                losslessEnd,
+                mayReissueGtids);
     }
 
     /** The server's own active downtime, or else its cluster's. */

@@ -76,6 +76,7 @@ export function serverPage(state, actions) {
                 instance.server && settings(instance.server),
                 section("Tags", tags(state, instance, actions)),
             ),
+            discards(key, actions),
         ]),
     );
 }
@@ -163,6 +164,28 @@ function settings({ binaryLog, gtid, semiSync, group, ...server }) {
         ["Pseudo-GTID", server.usesPseudoGtid],
     ]);
     return [section("Server", general), section("Binary log", log)];
+}
+
+/** @type {(server: string, actions: Actions) => View} */
+function discards(server, actions) {
+    const records = actions.load(path`instances/${server}/discarded`).data?.items ?? [];
+    return (
+        records.length > 0 &&
+        section(
+            "Discarded transactions",
+            table(
+                "discarded",
+                [
+                    ["Time", (row) => time(row.startedAt)],
+                    ["By", (row) => row.method.replace("_", " ")],
+                    ["GTIDs", (row) => code(row.gtids)],
+                    ["State", (row) => row.state],
+                    ["Export", (row) => row.exportFile && [code(row.exportFile), ` on ${row.exportNode}`]],
+                ],
+                records,
+            ),
+        )
+    );
 }
 
 /** @type {(state: State, instance: Json, actions: Actions) => View} */

@@ -49,6 +49,7 @@ final class ErasureOperator {
         this.sim = sim;
         this.permissions = new ErasurePermissions(sim);
         this.checks = new ErasureChecks(sim, permissions, exportDirectory);
+        var unused = new DiscardChecks(sim);
         sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, exportDirectory.toString());
     }
 

@@ -178,5 +178,8 @@ public enum Invariant {
      * An erased server that has no copy yet, or a copy of a server that lacks rows, always has the tag {@code
      * copy-pending} or {@code incomplete-data}, and is never made writable.
      */
-    COPY_COMPLETE
+    COPY_COMPLETE,
+
+    /** No server issues a GTID that a rewind, a copy or a reset has removed from it. */
+    DISCARDED_GTID_UNUSED
 }

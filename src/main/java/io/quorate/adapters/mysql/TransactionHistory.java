@@ -13,6 +13,9 @@ import java.util.Optional;
  */
 public interface TransactionHistory {
 
+    /** MariaDB logs no empty transaction. This statement is logged, needs only {@code RELOAD}, and keeps every cached result. */
+    String STATEMENT_WITHOUT_EFFECT = "FLUSH QUERY CACHE";
+
     /**
      * The transaction that stopped the channel's SQL thread. Empty if the thread is running, was stopped by an
      * operator, or failed outside a transaction, for example on an unreadable relay log.
@@ -30,6 +33,9 @@ public interface TransactionHistory {
          * GTID was already executed. Afterwards {@code GTID_NEXT} is {@code AUTOMATIC} again, or the connection is closed.
          */
         void injectEmpty(Gtid gtid) throws ServerException;
+
+        /** Logs {@link #STATEMENT_WITHOUT_EFFECT} in this domain of a MariaDB server. Fails if the server is read-only. */
+        void advanceSequence(long domain) throws ServerException;
 
         /**
          * Makes the channel skip the next event group when it starts. The channel must be stopped (MariaDB: both threads).

@@ -9,6 +9,7 @@ public sealed interface Change
                 RecoveryChange,
                 IntentChange,
                 LosslessEndChange,
+                DiscardChange,
                 RestoreChange,
                 HousekeepingChange,
                 KeyValueChange,

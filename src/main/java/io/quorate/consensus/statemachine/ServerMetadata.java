@@ -30,6 +30,7 @@ import org.pcollections.TreePMap;
  * @param permanentRules promotion rules that do not expire. A rule in {@code candidates} overrides them until it
  *     expires. Absent while empty, so that nodes without log format 5 can read the snapshot
  * @param losslessEnds the evidence about failed lossless primaries that have not rejoined. Absent while empty; needs log format 8
+ * @param discards empty while there is no record, which needs format 8; read {@link #discardRecords()} instead
  */
 public record ServerMetadata(
         SortedMap<InstanceKey, Downtime> downtimes,
@@ -40,7 +41,8 @@ public record ServerMetadata(
         SortedMap<String, String> aliasOverrides,
         long nextMaintenanceId,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, LosslessEnd> losslessEnds) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, LosslessEnd> losslessEnds,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Discards> discards) {
 
     /** A registered promotion rule and when it was last registered. */
     public record Candidate(PromotionRule rule, Instant registeredAt) {}
@@ -54,7 +56,8 @@ public record ServerMetadata(
             TreePMap.empty(),
             1,
             TreePMap.empty(),
-            TreePMap.empty());
+            TreePMap.empty(),
+            Optional.empty());
 
     public ServerMetadata {
         downtimes = TrackedMap.of(downtimes);
@@ -65,6 +68,10 @@ public record ServerMetadata(
         aliasOverrides = PersistentCollections.map(aliasOverrides);
         permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
         losslessEnds = PersistentCollections.map(Objects.requireNonNullElse(losslessEnds, TreePMap.empty()));
+    }
+
+    public Discards discardRecords() {
+        return discards.orElse(Discards.EMPTY);
     }
 
     static <K, V> SortedMap<K, V> plus(SortedMap<K, V> map, K key, V value) {
@@ -83,7 +90,9 @@ public record ServerMetadata(
     Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
         SortedMap<String, String> serverTags = tags.get(key);
         Downtime downtime = downtimes.get(key);
+        boolean mayReissueGtids = discardRecords().barsPromotionOf(key);
         if (clusterDowntime.isEmpty()
+                && !mayReissueGtids
                 && serverTags == null
                 && downtime == null
                 && !maintenances.containsKey(key)
@@ -102,7 +111,8 @@ public record ServerMetadata(
                         .or(() -> Optional.ofNullable(permanentRules.get(key))),
                 serverTags == null ? TreePMap.empty() : serverTags,
                 hostnameOverrides.getOrDefault(key, ""),
-                losslessEndOf(key));
+                losslessEndOf(key),
+                mayReissueGtids);
     }
 
     public Optional<LosslessEnd> losslessEndOf(InstanceKey server) {
@@ -119,6 +129,10 @@ public record ServerMetadata(
         MapDifference.collectChangedKeys(changedServers, before.tags, tags);
         MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
         MapDifference.collectChangedKeys(changedServers, before.losslessEnds, losslessEnds);
+        MapDifference.collectChangedKeys(
+                changedServers,
+                before.discardRecords().byServer(),
+                discardRecords().byServer());
         return changedServers;
     }
 
@@ -136,7 +150,8 @@ public record ServerMetadata(
                 aliasOverrides,
                 nextId,
                 permanentRules,
-                losslessEnds);
+                losslessEnds,
+                discards);
     }
 
     ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
@@ -165,6 +180,10 @@ public record ServerMetadata(
         return edited(draft -> draft.aliasOverrides = newOverrides);
     }
 
+    ServerMetadata withDiscards(Discards newDiscards) {
+        return edited(draft -> draft.discards = Optional.of(newDiscards).filter(all -> !all.equals(Discards.EMPTY)));
+    }
+
     /** Removes expired downtimes, maintenance locks and promotion rules. */
     ServerMetadata withoutExpired(Instant now, Instant promotionRuleCutoff) {
         return new ServerMetadata(
@@ -176,7 +195,8 @@ public record ServerMetadata(
                 aliasOverrides,
                 nextMaintenanceId,
                 permanentRules,
-                losslessEnds);
+                losslessEnds,
+                discards);
     }
 
     private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {
@@ -201,7 +221,8 @@ public record ServerMetadata(
                 draft.aliasOverrides,
                 draft.nextMaintenanceId,
                 draft.permanentRules,
-                draft.losslessEnds);
+                draft.losslessEnds,
+                draft.discards);
     }
 
     private final class Draft {
@@ -214,5 +235,6 @@ public record ServerMetadata(
         long nextMaintenanceId = ServerMetadata.this.nextMaintenanceId;
         SortedMap<InstanceKey, PromotionRule> permanentRules = ServerMetadata.this.permanentRules;
         SortedMap<InstanceKey, LosslessEnd> losslessEnds = ServerMetadata.this.losslessEnds;
+        Optional<Discards> discards = ServerMetadata.this.discards;
     }
 }

@@ -105,6 +105,10 @@ public final class StateCodec {
         names.put("record-survival", LosslessEndChange.RecordSurvival.class);
         names.put("record-restart", LosslessEndChange.RecordRestart.class);
         names.put("drop-lossless-end", LosslessEndChange.DropLosslessEnd.class);
+        names.put("record-discard", DiscardChange.RecordDiscard.class);
+        names.put("advance-discard", DiscardChange.AdvanceDiscard.class);
+        names.put("withdraw-discard", DiscardChange.WithdrawDiscard.class);
+        names.put("settle-discard-holder", DiscardChange.SettleHolder.class);
         names.put("restore-recoveries", RestoreRecoveries.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveExpired.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);

@@ -213,6 +213,7 @@ public final class LiveFindings implements FindingQueries {
         List<DraftFinding> drafts = new ArrayList<>(ClusterRules.evaluate(facts));
         drafts.addAll(ProxyFindings.evaluate(readModel.proxies().ofCluster(cluster.alias()), facts));
         drafts.addAll(LossFindings.evaluate(facts, index.history()));
+        drafts.addAll(DiscardFindings.evaluate(facts, view.state().metadata().discardRecords()));
         drafts.addAll(jobFindings.evaluate(facts, view.state().jobRegistry()));
         return complete(drafts, draft -> scopeOf(draft, view, cluster), Optional.of(cluster.alias()), now);
     }

@@ -72,6 +72,11 @@ public enum FindingCode {
     SERVER_LEFT_BEHIND(WARNING, QUORATE, "A former primary or lost replica has not rejoined its cluster."),
     ERRANT_TRANSACTIONS(WARNING, OUTSIDE, "A server has transactions that its source or the current primary lacks."),
     UNACKNOWLEDGED_TRANSACTIONS(INFO, OUTSIDE, "No client saw the errant transactions of a former primary succeed."),
+    TRANSACTIONS_DISCARDED(
+            WARNING,
+            OUTSIDE,
+            "A rewind, rebuild or reset has discarded transactions, which CDC readers and archives may still hold. The"
+                    + " finding ends ten minutes after their GTIDs have been retired."),
     DATA_ERROR(
             WARNING,
             OUTSIDE,

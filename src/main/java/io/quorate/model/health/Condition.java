@@ -30,6 +30,7 @@ public enum Condition {
     MUST_NOT("its promotion rule is must_not"),
     IGNORED_HOST("it matches PromotionIgnoreHostnameFilters"),
     COPY_PENDING("its data may be incomplete, because a copy or rewind has not finished", "copy-pending"),
+    FREE_GTIDS("it would issue the GTIDs of discarded transactions again"),
     BINLOG_SERVER("it is a binlog server"),
     MULTI_SOURCE("it has several replication channels"),
     NO_BINARY_LOG("it has no binary log"),
@@ -87,6 +88,7 @@ public enum Condition {
             MUST_NOT             no       no       -        no     named -           -     -       -
             IGNORED_HOST         no       no       -        no     named -           -     -       -
             COPY_PENDING         no       no       no       no     no    no          no    no      -
+            FREE_GTIDS           no       no       -        -      -     -           -     -       -
             BINLOG_SERVER        no       no       -        -      no    no          no    no      -
             MULTI_SOURCE         named    named    no       no     no    no          -     no      no
             NO_BINARY_LOG        no       no       no       no     no    no          -     -       -
@@ -174,6 +176,7 @@ public enum Condition {
         return switch (this) {
             case NEVER_PROBED, UNREACHABLE -> "start the server, or forget it";
             case COPY_PENDING -> "wait for the copy, or rebuild the server";
+            case FREE_GTIDS -> "let it replicate from a writable primary until those GTIDs are retired";
             case DATA_ERROR -> "rebuild it, or repair its data and remove its tag " + DataErrors.TAG;
             case UNREACHED_BY_PROXY ->
                 "run quorate proxy-config with all servers and install its files, or list the server in the proxy";

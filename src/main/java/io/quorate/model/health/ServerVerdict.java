@@ -201,6 +201,7 @@ public final class ServerVerdict {
     private Optional<String> detect(Condition condition) {
         return switch (condition) {
             case FENCED, COPY_PENDING, RESTART_PENDING, RECORD_ONLY -> when(isStored(condition), condition);
+            case FREE_GTIDS -> when(server.annotations().mayReissueGtids(), condition);
             case DATA_ERROR -> DataErrors.describe(server, "it");
             case UNREACHED_BY_PROXY ->
                 Optional.ofNullable(server.annotations().tags().get(ReservedTags.UNREACHED_BY_PROXY_TAG))

@@ -3,6 +3,8 @@ package io.quorate.service.backup;
 import io.quorate.consensus.log.ChangeRejected;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.DiscardChange;
+import io.quorate.consensus.statemachine.Discards;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.Footprint;
 import io.quorate.consensus.statemachine.Formats;
@@ -10,6 +12,7 @@ import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerMetadata;
+import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Failures;
@@ -99,6 +102,7 @@ public record Restore(
         }
         metadata.addServerMetadata();
         metadata.addPermanentRules(log.supports(Formats.V5));
+        addDiscards(plan);
         history.addLostServerDowntimes();
         if (log.supports(Formats.V3)) {
             history.addFences();
@@ -132,6 +136,22 @@ public record Restore(
             plan.warn("Automatic recoveries are enabled, as in the backup");
         }
         return plan;
+    }
+
+    /** Like the other histories, these records are only added. */
+    private void addDiscards(RestorePlan plan) {
+        Discards current = plan.currentState.metadata().discardRecords();
+        List<Discard> missing = plan.savedState.metadata().discardRecords().all().stream()
+                .filter(discard -> current.find(discard.server(), discard.id()).isEmpty())
+                .toList();
+        if (log.supports(Formats.V8)) {
+            missing.forEach(discard -> plan.add(new DiscardChange.RecordDiscard(discard)));
+            plan.countRestored("discards", missing.size());
+        } else if (!missing.isEmpty()) {
+            plan.warn(
+                    "The records of discarded transactions are not restored, because not every node supports log format 8;"
+                            + " finish the upgrade and restore again");
+        }
     }
 
     /**

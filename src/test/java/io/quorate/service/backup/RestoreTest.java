@@ -9,6 +9,7 @@ import io.quorate.consensus.raft.actor.RaftNode;
 import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.JobChange;
@@ -26,6 +27,7 @@ import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Discard;
 import io.quorate.model.Downtime;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
@@ -84,6 +86,29 @@ class RestoreTest {
                         currentTopology.member(key).flatMap(Member::instance)),
                 "mysql/master/",
                 InstantSource.fixed(NOW));
+    }
+
+    @Test
+    void theRecordsOfDiscardedTransactionsAreRestored() {
+        Discard discard = new Discard(
+                "id",
+                Topologies.key("db2"),
+                2,
+                "",
+                Discard.Method.REWIND,
+                NOW,
+                "0-2-9",
+                "0-2-7",
+                false,
+                Optional.of(new Discard.Export("node1", "/exports/db2.binlog", true)),
+                List.of(),
+                Discard.State.DISCARDED,
+                NOW);
+        var unused = originalLog.propose(new DiscardChange.RecordDiscard(discard));
+
+        restore(/* replaceExisting= */ false);
+
+        assertThat(restoredLog.state().metadata().discardRecords().all()).containsExactly(discard);
     }
 
     private static SortedSet<InstanceKey> keys(String... names) {

@@ -118,7 +118,7 @@ final class Applier {
                 && server.isGtidStrict
                 && channel.receiver.isSemiSyncEnabled
                 && id.sequence() > loggedGtids.highestSequence();
-        if ((id.serverId() == server.serverId && !acceptsOwn)
+        if ((id.serverId() == server.serverId && !acceptsOwn && !transaction.isInjected())
                 || skipsNextTransaction
                 || (!server.isMariaDb() && loggedGtids.contains(id))) {
             skipsNextTransaction = false;

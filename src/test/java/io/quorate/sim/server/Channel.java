@@ -82,7 +82,7 @@ final class Channel {
     void append(Binlog.Entry entry) {
         TransactionId id = entry.transaction().id();
         // Both flavors drop events with the replica's own server_id. MariaDB still advances its position past them.
-        if (id.serverId() != server.serverId || server.isMariaDb()) {
+        if (id.serverId() != server.serverId || entry.transaction().isInjected() || server.isMariaDb()) {
             relayLog.add(entry);
             retrievedGtidSet.add(id);
             ioPos = id;

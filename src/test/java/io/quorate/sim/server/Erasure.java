@@ -1,5 +1,7 @@
 package io.quorate.sim.server;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,5 +28,20 @@ public record Erasure(SimServer server, Optional<SimServer> donor) {
 
         /** Called when the server has its GTID set again. */
         default void onRewound(SimServer server) {}
+
+        default Listener andThen(Listener next) {
+            List<Listener> both = List.of(this, next);
+            return (Listener) Proxy.newProxyInstance(
+                    Listener.class.getClassLoader(), new Class<?>[] {Listener.class}, (proxy, method, arguments) -> {
+                        for (Listener listener : both) {
+                            try {
+                                method.invoke(listener, arguments);
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        }
+                        return null;
+                    });
+        }
     }
 }

@@ -48,9 +48,16 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
                         execution.succeed();
                     } else {
                         server.commits.commit(
-                                new Transaction(id, null, server.now()), /* isReplicated= */ false, execution::succeed);
+                                new Transaction(id, null, server.now(), /* isInjected= */ true),
+                                /* isReplicated= */ false,
+                                execution::succeed);
                     }
                 }));
+    }
+
+    @Override
+    public void advanceSequence(long domain) throws ServerException {
+        new SimBinaryLogs(connection).writePseudoGtid(STATEMENT_WITHOUT_EFFECT);
     }
 
     @Override

@@ -226,6 +226,11 @@ public final class SimNetwork {
         erasureListener = newListener;
     }
 
+    /** Also tells this listener of each deletion, after the one of {@link #onErasure}. */
+    public void watchErasures(Erasure.Listener watcher) {
+        erasureListener = erasureListener.andThen(watcher);
+    }
+
     public void onStatement(StatementListener newListener) {
         listener = newListener;
     }

@@ -30,6 +30,8 @@ public final class JdbcTransactionHistory implements TransactionHistory.Writer {
     /** Finds the GTID in the text of an event such as "SET @@SESSION.GTID_NEXT= '…:5'". */
     private static final Pattern GTID_IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");
 
+    private static final int READ_ONLY = 1290;
+
     private final SessionRunner sessionRunner;
     private final ReplicationCommands commands;
     private final RelayLogDrain.StatusSource statusSource;
@@ -146,6 +148,22 @@ public final class JdbcTransactionHistory implements TransactionHistory.Writer {
             }
             throw restoreFailure;
         }
+    }
+
+    @Override
+    public void advanceSequence(long domain) throws ServerException {
+        sessionRunner.call(session -> {
+            Row server = session.query("SELECT @@global.read_only AS read_only, @@session.gtid_domain_id AS domain")
+                    .get(0);
+            if (server.isReadOnly()) {
+                throw new SQLException("the server is read-only", "HY000", READ_ONLY);
+            }
+            // Choosing the domain needs a further privilege.
+            return session.query(
+                    server.textOrEmpty("domain").equals(Long.toString(domain))
+                            ? STATEMENT_WITHOUT_EFFECT
+                            : "SET STATEMENT gtid_domain_id = " + domain + " FOR " + STATEMENT_WITHOUT_EFFECT);
+        });
     }
 
     @Override

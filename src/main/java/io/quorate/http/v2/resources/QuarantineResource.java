@@ -4,6 +4,7 @@ import static io.quorate.service.api.v2.ProblemCode.REFUSED;
 import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.consensus.statemachine.Discards;
 import io.quorate.control.act.operations.query.ServerQueries.ScriptPage;
 import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.http.v2.Call;
@@ -11,21 +12,24 @@ import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
+import io.quorate.service.api.v2.DiscardDocument;
 import io.quorate.service.api.v2.ErrantTransactionDocument;
 import io.quorate.service.api.v2.QuarantinedDocument;
 import io.quorate.service.port.Ports;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the servers that came back with errant transactions after a recovery, and exports those transactions. */
+/** Lists the servers that came back with errant transactions after a recovery, exports those transactions, and lists the discarded ones. */
 final class QuarantineResource {
 
     private final FleetLookup fleet;
@@ -41,6 +45,14 @@ final class QuarantineResource {
                 Endpoint.get("quarantined", "Servers that came back online with errant transactions")
                         .returnsPage(QuarantinedDocument.class)
                         .handledBy(this::listQuarantined),
+                Endpoint.get("discarded", "Transactions that rewinds, copies and resets have discarded")
+                        .returnsPage(DiscardDocument.class)
+                        .handledBy(call -> list(call, discards().all())),
+                Endpoint.get("instances/:instance/discarded", "Transactions that a server has discarded")
+                        .returnsPage(DiscardDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
+                        .handledAsyncBy(call -> fleet.resolveKey(call.path("instance"))
+                                .thenApply(server -> list(call, discards().of(server)))),
                 Endpoint.get(
                                 "instances/:instance/own-transactions",
                                 "A server's errant transactions, from its binary log")
@@ -48,6 +60,19 @@ final class QuarantineResource {
                         .requiringWriteAccess()
                         .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .handledAsyncBy(this::exportErrantTransactions));
+    }
+
+    private Discards discards() {
+        return fleet.view().state().metadata().discardRecords();
+    }
+
+    private static Reply list(Call call, List<Discard> records) {
+        return Paging.byName(
+                call,
+                records,
+                discard -> String.format(
+                        Locale.ROOT, "%015d %s", discard.startedAt().toEpochMilli(), discard.id()),
+                DiscardDocument::of);
     }
 
     private Reply listQuarantined(Call call) {

@@ -419,6 +419,11 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
+    public Call advanceSequence(BinlogStep.AdvanceSequence step) {
+        return statement(() -> connection.history().advanceSequence(step.domain()));
+    }
+
+    @Override
     public Call removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
         return () -> historyReset().remove(step.errant(), this::admitErasure, forbidRollback);
     }

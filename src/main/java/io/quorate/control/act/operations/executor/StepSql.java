@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.jdbc.Statements;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.ChannelStep;
@@ -206,6 +207,11 @@ final class StepSql implements Step.Visitor<List<String>> {
     @Override
     public List<String> setEventsEnabled(SettingStep.SetEventsEnabled step) {
         return sql.setEventsEnabled(step.events(), step.isEnabled());
+    }
+
+    @Override
+    public List<String> advanceSequence(BinlogStep.AdvanceSequence step) {
+        return List.of(TransactionHistory.STATEMENT_WITHOUT_EFFECT);
     }
 
     @Override

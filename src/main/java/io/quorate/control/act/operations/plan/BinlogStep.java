@@ -57,6 +57,19 @@ public sealed interface BinlogStep extends Step {
         }
     }
 
+    /** Uses up the next sequence number of a domain on a writable MariaDB server. */
+    record AdvanceSequence(InstanceKey key, long domain) implements BinlogStep {
+        @Override
+        public String describe() {
+            return "log a statement without effect in GTID domain " + domain;
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.advanceSequence(this);
+        }
+    }
+
     /**
      * Deletes all binary logs and removes the errant GTIDs from {@code gtid_executed}. Replication must be stopped. The
      * GTIDs to keep are saved first, because {@code gtid_executed} is empty between the reset and the restore.

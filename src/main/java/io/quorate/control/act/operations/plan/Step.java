@@ -100,6 +100,8 @@ public sealed interface Step
 
         T injectEmpty(BinlogStep.InjectEmpty step);
 
+        T advanceSequence(BinlogStep.AdvanceSequence step);
+
         T removeErrantGtids(BinlogStep.RemoveErrantGtids step);
 
         T setPurged(BinlogStep.SetPurged step);

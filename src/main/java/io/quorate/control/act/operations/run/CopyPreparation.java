@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.ServerWriters;
-import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.ErasureGate;
@@ -13,6 +12,7 @@ import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.ChannelSetup;
+import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -74,9 +74,16 @@ record CopyPreparation(
         boolean hasOriginalData = gate.permit()
                 .filter(permit -> permit.hasGtidsOf(gate.planned().server()))
                 .isPresent();
-        return (hasOriginalData ? export.run() : Checked.of(""))
-                .check(location -> tracker.begin(record(baseline, location)))
-                .refusal();
+        return hasOriginalData
+                ? export.run().check(saved -> begin(baseline, saved)).refusal()
+                : tracker.begin(record(baseline, ""));
+    }
+
+    private Optional<Refusal> begin(String baseline, Optional<Discard.Export> saved) {
+        PendingCopy copy = record(baseline, saved.map(Discard.Export::describe).orElse(""));
+        return new DiscardRecorder(gate.erasure(), gate.planned(), services)
+                .record(copy.request().id(), saved)
+                .or(() -> tracker.begin(copy));
     }
 
     private Optional<RewindTarget> rewindTarget() {

@@ -52,11 +52,15 @@ final class ErasureRun implements Eraser {
         return new ErasurePreview(gate.erasure(), gate.planned());
     }
 
-    /** Exports what only the server has, and records a copy. Returns why the plan must not start. */
+    /** Exports what only the server has, and records that and a copy. Returns why the plan must not start. */
     Optional<Refusal> prepare() {
         UniqueTransactionExport export =
                 new UniqueTransactionExport(gate.erasure(), gate.planned(), reader.services(), reader.connections());
-        return copy.isPresent() ? copy.get().run(export) : export.run().refusal();
+        if (copy.isPresent()) {
+            return copy.get().run(export);
+        }
+        DiscardRecorder recorder = new DiscardRecorder(gate.erasure(), gate.planned(), reader.services());
+        return export.run().check(recorder::recordReset).refusal();
     }
 
     @Override

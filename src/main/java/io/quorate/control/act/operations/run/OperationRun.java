@@ -71,6 +71,7 @@ final class OperationRun {
     private final RequestDeduplicator deduplicator;
     private final CopyTracker copyTracker;
     private volatile boolean hasEnded;
+    private volatile boolean hasErased;
     private volatile Optional<ChannelSetup> ownChannel = Optional.empty();
     private volatile StepGuard precedence = () -> Optional.of("the operation is still being planned");
 
@@ -339,6 +340,7 @@ final class OperationRun {
         if (unprepared.isPresent()) {
             return refused(unprepared.get());
         }
+        hasErased = erasure.isPresent();
         LOG.info("operation begins [operation={}]", operation.describe());
         StepGuard guard = leaderAndShutdownGuard.and(precedence).and(copyTracker.untilSourceIsReplaced());
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
@@ -404,5 +406,8 @@ final class OperationRun {
         deduplicator.end(report);
         locks.release();
         tasks.waitFor(finalProbes, deadline.remaining());
+        if (hasErased && report instanceof OperationReport.FinishedRun run && run.isDone()) {
+            changedServers.forEach(server -> new RetirementWait(server, services).await());
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.control.act.operations.plan.erase.DataLossRules;
 import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
+import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
@@ -32,25 +33,26 @@ record UniqueTransactionExport(
 
     private static final Logger LOG = LoggerFactory.getLogger(UniqueTransactionExport.class);
 
-    /** The value names the file and the node, and is empty if no file was written. */
-    Checked<String> run() {
+    /** The value is empty if no file was written. */
+    Checked<Optional<Discard.Export>> run() {
         UniqueTransactions unique = UniqueTransactions.of(facts).orElse(null);
         if (erasure.needsEmptyServer() || unique == null || unique.isEmpty()) {
-            return Checked.of("");
+            return Checked.of(Optional.empty());
         }
         String directory = services.exportDirectory().get();
         try {
             return directory.isEmpty()
-                    ? failed("ErrantTransactionsDirectory is not set", "")
+                    ? failed("ErrantTransactionsDirectory is not set", Optional.empty())
                     : save(Path.of(directory), unique);
         } catch (IOException | InvalidPathException e) {
-            return failed("no file can be written in " + directory + ": " + e, "");
+            return failed("no file can be written in " + directory + ": " + e, Optional.empty());
         } catch (ServerException e) {
-            return failed(String.valueOf(e.getMessage()), "");
+            return failed(String.valueOf(e.getMessage()), Optional.empty());
         }
     }
 
-    private Checked<String> save(Path directory, UniqueTransactions unique) throws IOException, ServerException {
+    private Checked<Optional<Discard.Export>> save(Path directory, UniqueTransactions unique)
+            throws IOException, ServerException {
         InstanceKey server = erasure.server();
         GtidSet elsewhere =
                 facts.source().flatMap(source -> source.gtid().executed()).orElseThrow();
@@ -60,12 +62,16 @@ record UniqueTransactionExport(
                 ? export.saveAll(directory)
                 : export.save(directory, unique.gtids(), elsewhere, loggingServerId());
         GtidSet missing = unique.hasDiverged() ? possiblyUnique(result.missing()) : result.missing();
-        String location = result.file().toAbsolutePath() + " on " + services.node();
+        Discard.Export saved = new Discard.Export(
+                services.node(), result.file().toAbsolutePath().toString(), missing.isEmpty());
         if (!missing.isEmpty()) {
-            return failed(missing.toLine() + " are not in its binary logs; " + location + " has the others", location);
+            return failed(
+                    missing.toLine() + " are not in its binary logs; " + saved.file() + " on " + saved.node()
+                            + " has the others",
+                    Optional.of(saved));
         }
         LOG.warn("Exported the errant transactions of {} to {}", server, result.file());
-        return Checked.of(location);
+        return Checked.of(Optional.of(saved));
     }
 
     /** A commit that waits for a replica has been logged. */
@@ -123,11 +129,11 @@ record UniqueTransactionExport(
         return Optional.empty();
     }
 
-    private Checked<String> failed(String reason, String location) {
+    private Checked<Optional<Discard.Export>> failed(String reason, Optional<Discard.Export> partial) {
         if (erasure.needsExport()) {
             return Checked.refused(DataLossRules.exportRefusal(erasure.server(), reason));
         }
         LOG.warn("Erasing {} without a complete export: {}", erasure.server(), reason);
-        return Checked.of(location.isEmpty() ? "" : location + " (incomplete)");
+        return Checked.of(partial);
     }
 }

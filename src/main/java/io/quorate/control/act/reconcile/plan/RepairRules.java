@@ -47,12 +47,15 @@ public final class RepairRules {
     public enum Queue {
         /** Fencing has its own queue, because it must not wait for a lock, a recovery or a clone. */
         FENCE,
+        /** An automatic rejoin occupies the other queue while it waits for these repairs. */
+        DISCARD,
         OTHER
     }
 
     public enum Rule {
         FENCE(Queue.FENCE, Trigger.PROBE),
         RELEASE_IF_PRIMARY_AGAIN(Queue.FENCE, Trigger.PRIMARY_PROBE),
+        DISCARD_HOLDER(Queue.OTHER, Trigger.PROBE),
         FINISH_RECONNECT(Queue.OTHER, Trigger.TIMER),
         RESTORE_NET_TIMEOUT(Queue.OTHER, Trigger.TIMER),
         RESTORE_SYNCING(Queue.OTHER, Trigger.TIMER),
@@ -62,6 +65,7 @@ public final class RepairRules {
         READ_RESTART(Queue.OTHER, Trigger.PROBE),
         CORRECT_COST(Queue.OTHER, Trigger.PROBE),
         CONFIRM_COMMITS(Queue.OTHER, Trigger.PROBE),
+        INTERRUPTED_REWIND(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -71,7 +75,8 @@ public final class RepairRules {
         ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
         MISSING_ACKNOWLEDGER(Queue.OTHER, Trigger.PROBE),
         DROPPED_ACKNOWLEDGEMENT(Queue.OTHER, Trigger.PROBE),
-        DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE);
+        DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE),
+        DISCARD(Queue.DISCARD, Trigger.PROBE);
 
         private final Queue queue;
         private final Trigger trigger;
@@ -106,6 +111,9 @@ public final class RepairRules {
             case READ_RESTART -> RejoinRules.readRestart(facts);
             case CORRECT_COST -> CostRule.nextRepair(facts);
             case CONFIRM_COMMITS -> CommitConfirmationRule.nextRepair(facts);
+            case DISCARD_HOLDER -> DiscardRules.settleHolder(facts);
+            case DISCARD -> DiscardRules.nextRepair(facts);
+            case INTERRUPTED_REWIND -> InterruptedRewindRule.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

@@ -191,6 +191,11 @@ class HistoryResetTest {
         }
 
         @Override
+        public void advanceSequence(long domain) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void injectEmpty(Gtid gtid) {
             throw new UnsupportedOperationException();
         }

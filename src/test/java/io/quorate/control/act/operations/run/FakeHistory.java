@@ -23,6 +23,11 @@ final class FakeHistory implements TransactionHistory.Writer {
     }
 
     @Override
+    public void advanceSequence(long domain) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void injectEmpty(Gtid gtid) {
         throw new UnsupportedOperationException();
     }

@@ -1,0 +1,164 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.awaitThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.demo.sandbox.LosslessSemiSync;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.gtid.GtidSet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The GTIDs that a real server has discarded are not issued again once it is the primary. */
+@SuppressWarnings("NullAway.Init") // Each test calls start.
+class DiscardIT {
+
+    @TempDir
+    Path folder;
+
+    private FailoverFixture fixture;
+
+    private void start(ServerDistribution distribution) {
+        fixture = FailoverFixture.start(
+                distribution,
+                builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)),
+                Map.of(
+                        "Durability", "lossless",
+                        "DurabilityOnTooFewReplicas", "block",
+                        "AutomaticRejoin", "rewind",
+                        "InstancePollSeconds", 1,
+                        "ReplicationCredentialsQuery", "SELECT 'repl', 'repl'",
+                        "ErrantTransactionsDirectory", folder.resolve("exports").toString()));
+        fixture.primary()
+                .execute(
+                        "GRANT SELECT, REFERENCES" + (distribution.isMariaDb() ? ", BINLOG REPLAY" : "")
+                                + " ON *.* TO quorate@'%'",
+                        "CREATE USER archiver IDENTIFIED BY 'archiver'",
+                        "GRANT REPLICATION SLAVE ON *.* TO archiver",
+                        "CREATE TABLE app.notes (id INT PRIMARY KEY)");
+        awaitThat("the guarantee is in force")
+                .until(() -> Acknowledgers.of(fixture.member(fixture.primary()))
+                        .filter(Acknowledgers::isGuaranteed)
+                        .isPresent());
+        fixture.load().stop();
+        fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+    }
+
+    @AfterEach
+    void stop() {
+        if (fixture != null) {
+            fixture.close();
+        }
+    }
+
+    private static GtidSet logged(SandboxServer server) {
+        return GtidSet.parse(server.queryOne(
+                        server.distribution().isMariaDb() ? "SELECT @@gtid_binlog_pos" : "SELECT @@gtid_executed")
+                .orElseThrow());
+    }
+
+    /** Kills the primary while a commit waits there, and returns its successor. */
+    private SandboxServer crashWithWaitingCommit() {
+        SandboxServer primary = fixture.primary();
+        fixture.awaitProbeRounds(2);
+        fixture.servers().replicas().forEach(FailoverFixture::stopIoThread);
+        CompletableFuture<Void> commit =
+                CompletableFuture.runAsync(() -> primary.execute("INSERT INTO app.notes VALUES (1)"));
+        awaitThat("the commit waits")
+                .until(() -> primary.queryOne(
+                                "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
+                        .isPresent());
+        primary.kill();
+        fixture.servers().replicas().parallelStream().forEach(replica -> replica.execute("START REPLICA IO_THREAD"));
+        assertThat(commit.handle((result, failure) -> failure).join()).isNotNull();
+        return fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+    }
+
+    private JsonNode awaitRetired() {
+        return awaitThat("the GTIDs are retired")
+                .until(
+                        () -> fixture.operator()
+                                .read("v2/discarded")
+                                .path("items")
+                                .path(0),
+                        discard -> discard.path("state").asText().equals("retired"));
+    }
+
+    private void assertNextGtidIsNew(SandboxServer current, SandboxServer next, JsonNode discard) {
+        fixture.awaitHealthy(current, 2);
+        fixture.operator()
+                .command("graceful-master-takeover-auto/" + current.key().host() + "/" + current.port() + "/"
+                        + next.key().host() + "/" + next.port());
+        GtidSet before = logged(next);
+        next.execute("INSERT INTO app.notes VALUES (2)");
+        GtidSet issued = logged(next).subtract(before);
+
+        assertThat(issued.isEmpty()).isFalse();
+        assertThat(GtidSet.parse(discard.path("gtids").asText()).contains(issued))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_8"})
+    void aRewoundPrimaryIssuesNoDiscardedGtid(ServerDistribution distribution) throws Exception {
+        start(distribution);
+        SandboxServer oldPrimary = fixture.primary();
+        SandboxServer successor = crashWithWaitingCommit();
+
+        oldPrimary.start();
+
+        JsonNode discard = awaitRetired();
+        assertThat(discard.path("instance").asText()).isEqualTo(oldPrimary.key().toString());
+        assertThat(discard.path("method").asText()).isEqualTo("rewind");
+        assertThat(Path.of(discard.path("exportFile").asText())).isRegularFile();
+        assertThat(client("discarded"))
+                .contains(
+                        discard.path("gtids").asText(),
+                        discard.path("exportFile").asText());
+        assertThat(findings("transactions_discarded"))
+                .singleElement()
+                .asString()
+                .contains(discard.path("gtids").asText());
+        assertNextGtidIsNew(successor, oldPrimary, discard);
+    }
+
+    @Test
+    void aResetReplicaIssuesNoDiscardedGtid() {
+        start(ServerDistribution.MYSQL_8_4);
+        SandboxServer replica = fixture.servers().replicas().get(0);
+        replica.execute("SET GLOBAL super_read_only = 0", "INSERT INTO app.notes VALUES (1)");
+
+        fixture.operator().command("gtid-errant-reset-master/" + replica.key().host() + "/" + replica.port());
+
+        JsonNode discard = awaitRetired();
+        assertThat(discard.path("method").asText()).isEqualTo("reset");
+        assertNextGtidIsNew(fixture.primary(), replica, discard);
+    }
+
+    private List<String> findings(String code) {
+        return fixture.operator().read("v2/findings").findParents("code").stream()
+                .filter(finding -> finding.path("code").asText().equals(code))
+                .map(finding -> finding.path("message").asText())
+                .distinct()
+                .toList();
+    }
+
+    private String client(String... arguments) throws IOException, InterruptedException {
+        Path output = folder.resolve("client.txt");
+        ProvisioningIT.startClient(fixture, output, arguments).waitFor();
+        return Files.readString(output);
+    }
+}
