@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The transactions that one rewind, copy or reset removes from a server. Readers of its binary log may have received them, and
- * would skip new transactions with the same GTIDs. The component names are stored, and the GTID sets have the server's notation.
+ * would skip new transactions with the same GTIDs. The component names are stored.
  *
  * @param id for a copy or a rewind, the ID of its request
  * @param serverUuid as before the erasure; empty on MariaDB
@@ -28,8 +28,8 @@ public record Discard(
         String serverUuid,
         Method method,
         Instant startedAt,
-        String gtids,
-        String keptGtids,
+        GtidSet gtids,
+        GtidSet keptGtids,
         boolean hasDiverged,
         Optional<Export> export,
         List<InstanceKey> possibleHolders,
@@ -86,16 +86,12 @@ public record Discard(
                 at);
     }
 
-    public GtidSet gtidSet() {
-        return GtidSet.tryParse(gtids).orElseGet(OracleGtidSet::empty);
-    }
-
     /**
      * The GTIDs that the server itself has issued. Any other GTID may belong to a server that still has its transaction, and
      * that the cluster could yet replicate from.
      */
     public GtidSet ownGtids() {
-        return UnreplicatedTransactions.writtenBy(gtidSet(), serverUuid, serverId);
+        return UnreplicatedTransactions.writtenBy(gtids, serverUuid, serverId);
     }
 
     /** Whether the server must not become a primary yet. */

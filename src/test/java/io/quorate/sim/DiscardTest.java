@@ -126,7 +126,7 @@ class DiscardTest {
 
             Discard discard = awaitRetired("db1");
             assertThat(discard.method()).isEqualTo(method);
-            assertThat(discard.gtidSet()).isEqualTo(errant);
+            assertThat(discard.gtids()).isEqualTo(errant);
             assertThat(Path.of(discard.export().orElseThrow().file())).isRegularFile();
         });
     }
@@ -150,7 +150,7 @@ class DiscardTest {
                 Discard discard = awaitRetired("db1");
 
                 statementsLeft.set(0);
-                assertThat(discard.gtidSet()).isEqualTo(errant);
+                assertThat(discard.gtids()).isEqualTo(errant);
                 failOverToOldPrimary();
             });
         }
@@ -184,7 +184,7 @@ class DiscardTest {
             operator.resetErrantGtids(replica.name());
 
             assertThat(records(replica.name()))
-                    .extracting(Discard::method, Discard::state, Discard::gtidSet)
+                    .extracting(Discard::method, Discard::state, Discard::gtids)
                     .containsExactly(tuple(Discard.Method.RESET, Discard.State.RETIRED, errant));
             assertThat(replica.executed().contains(errant)).isTrue();
         });
@@ -255,6 +255,57 @@ class DiscardTest {
 
             assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG);
             assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
+        });
+    }
+
+    private void loseReplica() {
+        sim.faults().kill("db4");
+        sim.sleep(Duration.ofSeconds(30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL,false", "MARIADB,false", "MYSQL,true", "MARIADB,true"})
+    void aReplicaThatFetchesTheWaitingCommitsFromTheFencedPrimaryReturnsWithIt(Flavor flavor, boolean hasBacklog) {
+        afterFailover(flavor, "rewind", this::loseReplica, () -> {
+            SimServer replica = sim.server("db4");
+            restartOldPrimary();
+            sim.sleep(Duration.ofSeconds(10));
+            sim.nodeNames().forEach(node -> sim.network().cut(node, "db4"));
+            if (hasBacklog) {
+ replica.setApplyTime(Duration.ofMillis(40));
+ }
+            sim.faults().endOutage("db4");
+            sim.await("the transactions", () -> sim.network().writes().stream().filter(oldPrimary::hasRowOf).allMatch(replica::hasReceived));
+            sim.sleep(Duration.ofSeconds(1));
+            sim.network().healAll();
+
+            awaitRetired("db1");
+
+            for (SimServer server : List.of(oldPrimary, replica)) {
+                sim.await(server + " replicates", server::isReplicating);
+                assertThat(server.source()).contains(primary().key());
+                sim.await(server + " has the primary's rows", () -> server.rows().equals(primary().rows()));
+            }
+            failOverToOldPrimary();
+        });
+    }
+
+    @Test
+    void aReplicaWithAWriteOfItsOwnIsNotRewound() {
+        afterFailover(Flavor.MYSQL, "rewind", this::loseReplica, () -> {
+            SimServer replica = sim.server("db4");
+            sim.checkedCluster(replica).markTampered(replica);
+            restartOldPrimary();
+            sim.nodeNames().forEach(node -> sim.network().cut(node, "db4"));
+            sim.faults().endOutage("db4");
+            sim.await("the transactions", () -> replica.rows().equals(oldPrimary.rows()));
+            Write own = replica.commitErrantTransaction();
+            sim.network().healAll();
+
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(replica.hasRowOf(own)).isTrue();
+            assertThat(sim.state().metadata().discardRecords().all()).isEmpty();
         });
     }
 }

@@ -110,6 +110,17 @@ final class ErasurePermissions implements SimRaft.Listener {
                     sim.network().writes().size(),
                     write -> discardsAll,
                     () -> true));
+            if (onReturn.equals("rewind")) {
+                // Such a replica may fetch the failed primary's waiting commits.
+                sim.state().recoveries().serverStatuses().replicasLeftWith(failedServer.key()).forEach(replica ->
+                        grant(new ErasurePermission(
+                                sim.network().server(replica),
+                                ErasureCoverage.AUTOMATIC_REWIND,
+                                /* allowsRows= */ true,
+                                sim.network().writes().size(),
+                                write -> false,
+                                () -> true)));
+            }
         }
     }
 }

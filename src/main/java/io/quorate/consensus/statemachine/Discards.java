@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.Discard;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  * @param byServer each list begins with the oldest record
  * @param possibleHolders the retired GTIDs for which a server may still have the original transactions, until a probe settles that
  */
-public record Discards(SortedMap<InstanceKey, List<Discard>> byServer, SortedMap<InstanceKey, String> possibleHolders) {
+public record Discards(SortedMap<InstanceKey, List<Discard>> byServer, SortedMap<InstanceKey, GtidSet> possibleHolders) {
 
     public static final int MAX_RECORDS = 1000;
 
@@ -80,20 +81,18 @@ public record Discards(SortedMap<InstanceKey, List<Discard>> byServer, SortedMap
 
     /** Notes the record's possible holders, and drops those that are no longer monitored. */
     Discards withHoldersOf(Discard discard, Set<InstanceKey> monitored) {
-        SortedMap<InstanceKey, String> holders = new TreeMap<>(possibleHolders);
+        SortedMap<InstanceKey, GtidSet> holders = new TreeMap<>(possibleHolders);
         holders.keySet().retainAll(monitored);
         if (discard.ownGtids() instanceof OracleGtidSet own && !own.isEmpty()) {
             for (InstanceKey holder : discard.possibleHolders()) {
-                holders.put(holder, own.union(possiblyHeldBy(holder)).toLine());
+                holders.put(holder, own.union(possiblyHeldBy(holder)));
             }
         }
         return new Discards(byServer, holders);
     }
 
     public OracleGtidSet possiblyHeldBy(InstanceKey server) {
-        return Optional.ofNullable(possibleHolders.get(server))
-                .flatMap(OracleGtidSet::tryParse)
-                .orElseGet(OracleGtidSet::empty);
+        return possibleHolders.get(server) instanceof OracleGtidSet gtids ? gtids : OracleGtidSet.empty();
     }
 
     Discards withoutHolder(InstanceKey server) {

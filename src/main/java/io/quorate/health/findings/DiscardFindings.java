@@ -39,12 +39,12 @@ final class DiscardFindings {
     }
 
     private static DraftFinding finding(ClusterFacts facts, Member server, Discard discard) {
-        String transactions = discard.gtidSet()
+        String transactions = discard.gtids()
                 .fold(
                         set -> set.isEmpty()
                                 ? "transactions whose GTIDs had been reused"
-                                : "the transactions " + discard.gtids(),
-                        last -> "the transactions after " + discard.keptGtids() + " up to " + discard.gtids());
+                                : "the transactions " + discard.gtids().toLine(),
+                        last -> "the transactions after " + discard.keptGtids().toLine() + " up to " + discard.gtids().toLine());
         String message = server.key() + " has discarded " + transactions
                 + discard.export()
                         .map(export -> ". Their export is " + export.describe())

@@ -1,5 +1,6 @@
 package io.quorate.service.backup;
 
+import io.quorate.model.gtid.GtidSet;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -97,8 +98,8 @@ class RestoreTest {
                 "",
                 Discard.Method.REWIND,
                 NOW,
-                "0-2-9",
-                "0-2-7",
+                GtidSet.parse("0-2-9"),
+                GtidSet.parse("0-2-7"),
                 false,
                 Optional.of(new Discard.Export("node1", "/exports/db2.binlog", true)),
                 List.of(),

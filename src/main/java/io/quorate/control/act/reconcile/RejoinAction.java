@@ -15,6 +15,7 @@ import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.RejoinByClone;
 import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.StopReplica;
+import io.quorate.control.act.operations.plan.server.StopReplicaNicely;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
@@ -118,7 +119,17 @@ final class RejoinAction {
      * other server has, so it is not moved while it runs. Once it has stopped, it rejoins like any other server.
      */
     private boolean stopReplication() {
-        return runOperation(new StopReplica(key)) instanceof OperationReport.FinishedRun ended && ended.isDone();
+        // A rewind cannot undo what is still in the relay logs.
+        return (mayRewind() && isDone(new StopReplicaNicely(key, StopReplicaNicely.DEFAULT_TIMEOUT)))
+                || isDone(new StopReplica(key));
+    }
+
+    private boolean isDone(Operation operation) {
+        return runOperation(operation) instanceof OperationReport.FinishedRun ended && ended.isDone();
+    }
+
+    private boolean hasFailedLosslessPrimary() {
+        return services.log().state().metadata().losslessEndOf(status.failed()).isPresent();
     }
 
     private void rejoin() {
@@ -174,7 +185,7 @@ final class RejoinAction {
     private boolean mayRewind() {
         return policy().recovery().lostServers().rejoinMode() == RejoinMode.REWIND
                 && !status.has(ServerStatus.Flag.REJOIN_REFUSED)
-                && status.failed().equals(key)
+                && (status.failed().equals(key) || hasFailedLosslessPrimary())
                 && now().isBefore(repair.deadline());
     }
 

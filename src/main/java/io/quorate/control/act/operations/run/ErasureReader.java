@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.run;
 
+import java.util.ArrayList;
+import io.quorate.model.ServerStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -41,8 +43,9 @@ record ErasureReader(
 
     /** @param earlier the operation's previous reading, if there is one */
     Checked<ErasureFacts> read(Optional<ErasureFacts> earlier) {
-        Topology known = Compatibility.merge(
-                ClusterScope.clustersOf(erasure.operation().namedServers(), services.view()::clusterOf));
+        List<InstanceKey> servers = new ArrayList<>(erasure.operation().namedServers());
+        failedPrimary().ifPresent(servers::add);
+        Topology known = Compatibility.merge(ClusterScope.clustersOf(servers, services.view()::clusterOf));
         Optional<InstanceKey> source = erasure.copy()
                 .map(Provisioning::below)
                 .or(() -> known.sourceOf(erasure.server()).map(Member::key).filter(key -> !erasure.isPurge()));
@@ -51,6 +54,15 @@ record ErasureReader(
                 .then(server -> source.map(key -> context.requireReachable(key).map(Optional::of))
                         .orElseGet(() -> Checked.of(Optional.empty()))
                         .then(sourceServer -> query(context, server, sourceServer, earlier)));
+    }
+
+    /** The primary whose failover has left the server behind, if an automatic rewind needs the evidence about it. */
+    private Optional<InstanceKey> failedPrimary() {
+        return services.log().state().recoveries().serverStatuses().of(erasure.server())
+                .map(ServerStatus::failed)
+                .filter(key -> erasure.needsProofOfFailure()
+                        && !key.equals(erasure.server())
+                        && services.view().clusterOf(key).isPresent());
     }
 
     /** A replica is probed before its source, so that a transaction that has just been replicated does not look errant. */
@@ -69,6 +81,7 @@ record ErasureReader(
             others.add(erasure.donor().get());
             topology.replicasOf(erasure.donor().get()).forEach(replica -> others.add(replica.key()));
         }
+        failedPrimary().ifPresent(others::add);
         others.removeAll(List.of(erasure.server(), source.get()));
         return probe.refresh(probe.refresh(topology, others), List.of(source.get()));
     }

@@ -47,7 +47,7 @@ final class DiscardRules {
                 .filter(copy -> copy.request().id().equals(discard.id()))
                 .isPresent();
         if (isCopied
-                || !UnreplicatedTransactions.of(discard.gtidSet(), executed).isEmpty()) {
+                || !UnreplicatedTransactions.of(discard.gtids(), executed).isEmpty()) {
             return advance(facts, discard, Discard.State.DISCARDED);
         }
         return isBeingErased(facts) || facts.isInMaintenance()

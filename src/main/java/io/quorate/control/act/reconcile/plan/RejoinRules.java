@@ -164,14 +164,24 @@ final class RejoinRules {
      */
     private static boolean awaitsProof(
             ServerFacts facts, ServerStatus status, Observation observation, Optional<Member> primary) {
-        boolean awaitsEvidence = facts.losslessEnd()
-                .filter(end -> end.awaitsEvidence(observation, status))
-                .isPresent();
+        boolean awaitsEvidence = status.failed().equals(status.key())
+                ? facts.losslessEnd().filter(end -> end.awaitsEvidence(observation, status)).isPresent()
+                : awaitsEvidenceOn(facts, status.failed());
         return (awaitsEvidence
                         || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
                 && primary.filter(member ->
                                 hasAllOf(member, observation.instance().orElseThrow()))
                         .isEmpty();
+    }
+
+    /** A replica may have fetched the failed primary's waiting commits, and then needs the same proof. */
+    private static boolean awaitsEvidenceOn(ServerFacts facts, InstanceKey failedPrimary) {
+        Optional<Observation> returned =
+                Optional.ofNullable(facts.observations().get(failedPrimary)).filter(Observation::isLastCheckValid);
+        return facts.state().metadata().losslessEndOf(failedPrimary)
+                .flatMap(end -> facts.statuses().of(failedPrimary)
+                        .flatMap(status -> returned.map(observation -> end.awaitsEvidence(observation, status))))
+                .orElse(false);
     }
 
     /** Both servers of a takeover can fail before its target has left the old primary. They return as each other's source. */

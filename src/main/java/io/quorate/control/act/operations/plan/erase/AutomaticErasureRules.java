@@ -18,7 +18,8 @@ record AutomaticErasureRules(Erasure erasure, ErasureFacts facts) {
         if (failure == null || failure.failedServer().isEmpty()) {
             return refuse("there is no record of the server that a recovery left behind at " + erasure.server());
         }
-        if (!failure.recovery().failure().key().equals(erasure.server())) {
+        // The proof that a rewind needs also covers a replica that has fetched the same transactions.
+        if (!failure.recovery().failure().key().equals(erasure.server()) && !erasure.isRewind()) {
             return refuse(
                     erasure.server() + " is not the server that failed, and only that one is erased automatically");
         }

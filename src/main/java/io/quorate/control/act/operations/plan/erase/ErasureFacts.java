@@ -67,6 +67,11 @@ public record ErasureFacts(
                 Optional.of(assessment));
     }
 
+    /** The server whose record can prove that no client saw the errant transactions succeed. */
+    Member failedPrimary() {
+        return failure.flatMap(found -> context.member(found.recovery().failure().key())).orElseGet(this::member);
+    }
+
     Member member() {
         return context.member(server.key()).orElseThrow();
     }

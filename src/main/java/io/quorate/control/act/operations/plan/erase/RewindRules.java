@@ -98,7 +98,7 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
     private boolean wereNeverAcknowledged() {
         return UniqueTransactions.of(planned)
                 .filter(unique -> LosslessEnd.wereUnacknowledged(
-                                planned.member(),
+                                planned.failedPrimary(),
                                 unique.gtids(),
                                 planned.source().orElseThrow())
                         == Evidence.PROVEN)
