@@ -16,9 +16,21 @@ public record BinaryLog(
         String format,
         String rowImage,
         BinlogCoordinates coordinates,
-        String filter) {
+        String filter,
+        BinlogReaders readers) {
 
     public static final BinaryLog DISABLED = new BinaryLog(false, false, "", "", BinlogCoordinates.NONE);
+
+    /** Creates the settings of a binary log that only replicas read. */
+    public BinaryLog(
+            boolean isEnabled,
+            boolean logsReplicaUpdates,
+            String format,
+            String rowImage,
+            BinlogCoordinates coordinates,
+            String filter) {
+        this(isEnabled, logsReplicaUpdates, format, rowImage, coordinates, filter, BinlogReaders.NONE);
+    }
 
     /** Creates the settings of a binary log that has no schema filter. */
     public BinaryLog(

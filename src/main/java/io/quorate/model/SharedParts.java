@@ -85,7 +85,8 @@ public final class SharedParts {
                         shared(latest.format(), previous.format()),
                         shared(latest.rowImage(), previous.rowImage()),
                         of(latest.coordinates(), previous.coordinates()),
-                        shared(latest.filter(), previous.filter()));
+                        shared(latest.filter(), previous.filter()),
+                        latest.readers().equals(previous.readers()) ? previous.readers() : latest.readers());
     }
 
     private static GtidState of(GtidState latest, GtidState previous) {

@@ -46,8 +46,6 @@ class DiscardIT {
                 .execute(
                         "GRANT SELECT, REFERENCES" + (distribution.isMariaDb() ? ", BINLOG REPLAY" : "")
                                 + " ON *.* TO quorate@'%'",
-                        "CREATE USER archiver IDENTIFIED BY 'archiver'",
-                        "GRANT REPLICATION SLAVE ON *.* TO archiver",
                         "CREATE TABLE app.notes (id INT PRIMARY KEY)");
         awaitThat("the guarantee is in force")
                 .until(() -> Acknowledgers.of(fixture.member(fixture.primary()))
@@ -133,6 +131,36 @@ class DiscardIT {
                 .asString()
                 .contains(discard.path("gtids").asText());
         assertNextGtidIsNew(successor, oldPrimary, discard);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
+    void anArchiverIsNamedAndDoesNotKeepAFormerPrimaryFromReturning(ServerDistribution distribution) throws Exception {
+        start(distribution);
+        SandboxServer oldPrimary = fixture.primary();
+        BinlogArchive.createAccount(oldPrimary);
+        try (BinlogArchive archive = new BinlogArchive(folder.resolve("archive"))) {
+            archive.follow(oldPrimary);
+            awaitThat("the archiver is named")
+                    .untilAsserted(() -> assertThat(findings("binlog_readers"))
+                            .singleElement()
+                            .asString()
+                            .contains("archiver@")
+                            .doesNotContain("repl@"));
+            assertThat(client("status")).contains("archiver@");
+            crashWithWaitingCommit();
+            fixture.operator().disableRecoveries();
+            oldPrimary.start();
+            awaitThat("the archiver has reconnected")
+                    .until(() -> oldPrimary
+                            .queryOne(
+                                    "SELECT 1 FROM information_schema.processlist WHERE user = 'archiver' AND command LIKE 'Binlog%'")
+                            .isPresent());
+
+            fixture.operator().enableRecoveries();
+
+            awaitRetired();
+        }
     }
 
     @Test

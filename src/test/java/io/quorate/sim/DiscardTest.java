@@ -272,10 +272,14 @@ class DiscardTest {
             sim.sleep(Duration.ofSeconds(10));
             sim.nodeNames().forEach(node -> sim.network().cut(node, "db4"));
             if (hasBacklog) {
- replica.setApplyTime(Duration.ofMillis(40));
- }
+                replica.setApplyTime(Duration.ofMillis(40));
+            }
             sim.faults().endOutage("db4");
-            sim.await("the transactions", () -> sim.network().writes().stream().filter(oldPrimary::hasRowOf).allMatch(replica::hasReceived));
+            sim.await(
+                    "the transactions",
+                    () -> sim.network().writes().stream()
+                            .filter(oldPrimary::hasRowOf)
+                            .allMatch(replica::hasReceived));
             sim.sleep(Duration.ofSeconds(1));
             sim.network().healAll();
 
@@ -284,7 +288,9 @@ class DiscardTest {
             for (SimServer server : List.of(oldPrimary, replica)) {
                 sim.await(server + " replicates", server::isReplicating);
                 assertThat(server.source()).contains(primary().key());
-                sim.await(server + " has the primary's rows", () -> server.rows().equals(primary().rows()));
+                sim.await(
+                        server + " has the primary's rows",
+                        () -> server.rows().equals(primary().rows()));
             }
             failOverToOldPrimary();
         });

@@ -112,8 +112,11 @@ final class ErasurePermissions implements SimRaft.Listener {
                     () -> true));
             if (onReturn.equals("rewind")) {
                 // Such a replica may fetch the failed primary's waiting commits.
-                sim.state().recoveries().serverStatuses().replicasLeftWith(failedServer.key()).forEach(replica ->
-                        grant(new ErasurePermission(
+                sim.state()
+                        .recoveries()
+                        .serverStatuses()
+                        .replicasLeftWith(failedServer.key())
+                        .forEach(replica -> grant(new ErasurePermission(
                                 sim.network().server(replica),
                                 ErasureCoverage.AUTOMATIC_REWIND,
                                 /* allowsRows= */ true,

@@ -94,6 +94,9 @@ public interface BinaryLogs {
         /** Deletes all files before the given one. Files that are still being read are kept, without an error. */
         void purgeTo(String file) throws ServerException;
 
+        /** Kills every connection that reads the binary logs. */
+        default void disconnectReaders() throws ServerException {}
+
         /**
          * Runs a no-op statement so that it appears in the binary log. Waits at most a few seconds for locks.
          *

@@ -1,8 +1,8 @@
 package io.quorate.consensus.statemachine;
 
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.Discard;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * @param byServer each list begins with the oldest record
  * @param possibleHolders the retired GTIDs for which a server may still have the original transactions, until a probe settles that
  */
-public record Discards(SortedMap<InstanceKey, List<Discard>> byServer, SortedMap<InstanceKey, GtidSet> possibleHolders) {
+public record Discards(
+        SortedMap<InstanceKey, List<Discard>> byServer, SortedMap<InstanceKey, GtidSet> possibleHolders) {
 
     public static final int MAX_RECORDS = 1000;
 

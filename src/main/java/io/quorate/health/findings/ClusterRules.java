@@ -47,6 +47,7 @@ final class ClusterRules {
             findings.addAll(RepairFindings.evaluate(facts));
         }
         findings.addAll(PasswordFindings.evaluate(facts));
+        findings.addAll(ReaderFindings.evaluate(facts));
         CopyFindings.addTo(findings, facts);
         staleData(facts).ifPresent(findings::add);
         facts.cluster().aliasConflict().ifPresent(conflict -> findings.add(aliasConflict(facts, conflict)));

@@ -44,7 +44,8 @@ final class DiscardFindings {
                         set -> set.isEmpty()
                                 ? "transactions whose GTIDs had been reused"
                                 : "the transactions " + discard.gtids().toLine(),
-                        last -> "the transactions after " + discard.keptGtids().toLine() + " up to " + discard.gtids().toLine());
+                        last -> "the transactions after " + discard.keptGtids().toLine() + " up to "
+                                + discard.gtids().toLine());
         String message = server.key() + " has discarded " + transactions
                 + discard.export()
                         .map(export -> ". Their export is " + export.describe())

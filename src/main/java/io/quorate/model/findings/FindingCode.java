@@ -115,6 +115,8 @@ public enum FindingCode {
             INFO, QUORATE, "A takeover or another recovery is running. A warning if a takeover exceeds two minutes."),
     REPAIR_WAITING(
             INFO, OUTSIDE, "`RepairReplication` waits, for example for a backup to end or for the primary to return."),
+    BINLOG_READERS(
+            INFO, OUTSIDE, "Clients other than replicas read a server's binary log, as CDC readers and archivers do."),
     COPY_RUNNING(INFO, QUORATE, "An `add-replica`, `rebuild` or rewind is under way. The message shows its progress."),
     REWIND_NOT_READY(
             INFO,

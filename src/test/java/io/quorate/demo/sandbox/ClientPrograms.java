@@ -3,6 +3,7 @@ package io.quorate.demo.sandbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,13 @@ public final class ClientPrograms {
                 ? "'%1$s/loader' --library-path '%1$s/usr/lib/x86_64-linux-gnu:%1$s/lib/x86_64-linux-gnu' '%1$s/usr/bin/%2$s'"
                 : "'%s/bin/%s'";
         return program + "() { " + command.formatted(base, program) + " --no-defaults" + options + " \"$@\"; }\n";
+    }
+
+    /** Starts a script that runs until the caller destroys the process and its descendants. */
+    public Process start(String script, Map<String, String> variables, Path log) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", functions + script);
+        builder.environment().putAll(variables);
+        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
     /**

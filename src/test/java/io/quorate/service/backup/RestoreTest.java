@@ -1,6 +1,5 @@
 package io.quorate.service.backup;
 
-import io.quorate.model.gtid.GtidSet;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +40,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobKind;

@@ -35,7 +35,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     /** One row for each connected replica. */
     List<String> replicaList();
 
-    /** One row for each binlog dump thread, with the column {@code host}. */
+    /** One row for each binlog dump thread, with the columns {@code host}, {@code user} and {@code id}. */
     List<String> dumpThreads(boolean hasPerformanceSchema);
 
     /** One row for each applier thread that waits for a lock or for disk space, with the column {@code state}. */

@@ -36,7 +36,7 @@ public record MariaDbDialect() implements Dialect {
 
     @Override
     public List<String> dumpThreads(boolean hasPerformanceSchema) {
-        return List.of("SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'");
+        return List.of("SELECT host, user, id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'");
     }
 
     @Override

@@ -27,7 +27,8 @@ public record MySqlDialect(
         boolean usesReplicaKeyword, boolean usesSourceKeyword, boolean usesBinaryLogStatus, boolean hasProcesslistTable)
         implements Dialect {
 
-    private static final String DUMP_THREADS = "SELECT host FROM %s.processlist WHERE command LIKE 'Binlog Dump%%'";
+    private static final String DUMP_THREADS =
+            "SELECT host, user, id FROM %s.processlist WHERE command LIKE 'Binlog Dump%%'";
 
     static MySqlDialect of(ServerVersion version) {
         return new MySqlDialect(

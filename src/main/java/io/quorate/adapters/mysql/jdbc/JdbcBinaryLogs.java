@@ -31,6 +31,8 @@ final class JdbcBinaryLogs implements BinaryLogs.Writer {
     private static final int HEADER_EVENT_COUNT = 5;
 
     /** {@code ER_OPTION_PREVENTS_STATEMENT}. */
+    private static final int NO_SUCH_THREAD = 1094;
+
     private static final int READ_ONLY = 1290;
 
     private static final int LOCK_WAIT_SECONDS = 3;
@@ -146,6 +148,22 @@ final class JdbcBinaryLogs implements BinaryLogs.Writer {
     @Override
     public void purgeTo(String file) throws ServerException {
         calls.call(session -> session.query(Statements.purgeBinaryLogs(file)));
+    }
+
+    @Override
+    public void disconnectReaders() throws ServerException {
+        calls.call(session -> {
+            for (Row thread : commands.dumpThreads(session)) {
+                try {
+                    session.query("KILL " + thread.numberOrZero("id"));
+                } catch (SQLException e) {
+                    if (e.getErrorCode() != NO_SUCH_THREAD) {
+                        throw e;
+                    }
+                }
+            }
+            return true;
+        });
     }
 
     @Override

@@ -240,7 +240,8 @@ public final class InstanceReader {
                 variables.textOrEmpty("binlog_format"),
                 variables.textOrEmpty("binlog_row_image"),
                 BinlogCoordinates.binary(binlogStatus.textOrEmpty("file"), binlogStatus.numberOrZero("position")),
-                binlogFilter(binlogStatus));
+                binlogFilter(binlogStatus),
+                ReplicaFinder.readers(probe));
     }
 
     private GtidState gtidState(Row variables) {

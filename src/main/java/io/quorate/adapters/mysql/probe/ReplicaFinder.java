@@ -1,6 +1,7 @@
 package io.quorate.adapters.mysql.probe;
 
 import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.model.BinlogReaders;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +58,25 @@ public final class ReplicaFinder {
             unlistedHosts(replicas, dumpThreads).forEach(host -> replicas.add(new InstanceKey(host, port)));
         }
         return replicas;
+    }
+
+    /** Every replica registers with a port. A reader does not register, or gives the port 0. */
+    static BinlogReaders readers(ProbeRows probe) {
+        List<Row> threads = probe.rows(ProbeQuery.DUMP_THREADS);
+        if (threads.isEmpty() || !probe.hasResult(ProbeQuery.REPLICAS)) {
+            return BinlogReaders.NONE;
+        }
+        int replicaCount = (int) probe.rows(ProbeQuery.REPLICAS).stream()
+                .filter(row -> row.numberOrZero("port") > 0)
+                .count();
+        return threads.size() <= replicaCount
+                ? BinlogReaders.NONE
+                : new BinlogReaders(
+                        threads.size() - replicaCount,
+                        threads.stream()
+                                .map(row -> new BinlogReaders.Connection(
+                                        row.textOrEmpty("user"), host(row.textOrEmpty("host"))))
+                                .toList());
     }
 
     /** The hosts of dump threads that match no listed replica. Each listed replica matches one thread from its host. */

@@ -519,9 +519,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     @Override
     public Call rewind(RewindStep step) {
-        return () -> step instanceof RewindStep.RestoreGtids restore
-                ? RewindCalls.restoreGtids(connection.rewinding(), restore.target())
-                : eraser.rewind(this::admitErasure);
+        return () -> {
+            if (step instanceof RewindStep.RestoreGtids restore) {
+                // On MariaDB, setting the GTIDs resets the binary log again.
+                connection.binaryLogs().disconnectReaders();
+                return RewindCalls.restoreGtids(connection.rewinding(), restore.target());
+            }
+            return eraser.rewind(this::admitErasure);
+        };
     }
 
     /** Call just before a destructive statement. Asks the guard again, because the gate's reading can take seconds. */

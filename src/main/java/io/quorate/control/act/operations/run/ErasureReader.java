@@ -1,7 +1,5 @@
 package io.quorate.control.act.operations.run;
 
-import java.util.ArrayList;
-import io.quorate.model.ServerStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecoveryHistory;
@@ -22,8 +20,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.rewind.Reversibility;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +58,11 @@ record ErasureReader(
 
     /** The primary whose failover has left the server behind, if an automatic rewind needs the evidence about it. */
     private Optional<InstanceKey> failedPrimary() {
-        return services.log().state().recoveries().serverStatuses().of(erasure.server())
+        return services.log()
+                .state()
+                .recoveries()
+                .serverStatuses()
+                .of(erasure.server())
                 .map(ServerStatus::failed)
                 .filter(key -> erasure.needsProofOfFailure()
                         && !key.equals(erasure.server())

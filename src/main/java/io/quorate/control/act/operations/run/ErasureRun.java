@@ -14,12 +14,16 @@ import io.quorate.model.Instance;
 import io.quorate.model.rewind.Reversal;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the destructive step of one operation through the {@link ErasureGate}: the first check, the export, the record of
  * a copy, and the last check. Methods block.
  */
 final class ErasureRun implements Eraser {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ErasureRun.class);
 
     private final ErasureReader reader;
     private final ServerWriters writers;
@@ -71,7 +75,22 @@ final class ErasureRun implements Eraser {
                 .ifPresent(source -> new AcknowledgerExit(server.key(), source, reader.services()).await());
         Checked<ErasureFacts> facts = reader.read(Optional.of(gate.planned())).check(gate::checkBeforeErasing);
         facts.refusal().ifPresent(tracker::onErasureRefused);
+        facts.value()
+                .filter(admitted -> !admitted.binlogReaders().isEmpty())
+                .ifPresent(admitted -> disconnectReaders());
         return facts.map(ErasureFacts::server);
+    }
+
+    /** A reader would go on waiting at the end of a deleted file, and MariaDB may refuse to delete that file. */
+    private void disconnectReaders() {
+        try {
+            writers.to(gate.erasure().server()).binaryLogs().disconnectReaders();
+        } catch (ServerException e) {
+            LOG.warn(
+                    "Cannot disconnect the binary log readers of {}: {}",
+                    gate.erasure().server(),
+                    e.getMessage());
+        }
     }
 
     @Override

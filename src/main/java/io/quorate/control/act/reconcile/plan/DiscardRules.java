@@ -46,8 +46,7 @@ final class DiscardRules {
                 .flatMap(PendingCopy::parse)
                 .filter(copy -> copy.request().id().equals(discard.id()))
                 .isPresent();
-        if (isCopied
-                || !UnreplicatedTransactions.of(discard.gtids(), executed).isEmpty()) {
+        if (isCopied || !UnreplicatedTransactions.of(discard.gtids(), executed).isEmpty()) {
             return advance(facts, discard, Discard.State.DISCARDED);
         }
         return isBeingErased(facts) || facts.isInMaintenance()

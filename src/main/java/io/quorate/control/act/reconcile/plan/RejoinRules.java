@@ -165,7 +165,9 @@ final class RejoinRules {
     private static boolean awaitsProof(
             ServerFacts facts, ServerStatus status, Observation observation, Optional<Member> primary) {
         boolean awaitsEvidence = status.failed().equals(status.key())
-                ? facts.losslessEnd().filter(end -> end.awaitsEvidence(observation, status)).isPresent()
+                ? facts.losslessEnd()
+                        .filter(end -> end.awaitsEvidence(observation, status))
+                        .isPresent()
                 : awaitsEvidenceOn(facts, status.failed());
         return (awaitsEvidence
                         || !facts.statuses().replicasLeftWith(facts.key()).isEmpty())
@@ -178,8 +180,11 @@ final class RejoinRules {
     private static boolean awaitsEvidenceOn(ServerFacts facts, InstanceKey failedPrimary) {
         Optional<Observation> returned =
                 Optional.ofNullable(facts.observations().get(failedPrimary)).filter(Observation::isLastCheckValid);
-        return facts.state().metadata().losslessEndOf(failedPrimary)
-                .flatMap(end -> facts.statuses().of(failedPrimary)
+        return facts.state()
+                .metadata()
+                .losslessEndOf(failedPrimary)
+                .flatMap(end -> facts.statuses()
+                        .of(failedPrimary)
                         .flatMap(status -> returned.map(observation -> end.awaitsEvidence(observation, status))))
                 .orElse(false);
     }

@@ -69,7 +69,9 @@ public record ErasureFacts(
 
     /** The server whose record can prove that no client saw the errant transactions succeed. */
     Member failedPrimary() {
-        return failure.flatMap(found -> context.member(found.recovery().failure().key())).orElseGet(this::member);
+        return failure.flatMap(
+                        found -> context.member(found.recovery().failure().key()))
+                .orElseGet(this::member);
     }
 
     Member member() {

@@ -4,6 +4,7 @@ import io.quorate.base.text.ShellWord;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.model.BinlogReaders;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -13,6 +14,7 @@ import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.ServerVerdict.Reason;
 import io.quorate.model.health.Use;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -72,30 +74,56 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
         };
     }
 
-    /** Counts monitored replicas even while they are stopped, and every other client that reads the binary logs. */
+    /** Counts monitored replicas even while they are stopped. Other readers of the binary logs count unless the server is returning. */
     Optional<Refusal> checkNoReplicas() {
         if (erasure.isPurge()) {
             return Optional.empty();
         }
-        SortedSet<InstanceKey> replicas = new TreeSet<>(facts.server().replicas());
+        BinlogReaders readers = facts.server().binaryLog().readers();
+        // A probe lists a reader as a replica if it cannot match each connection to a registered replica.
+        SortedSet<InstanceKey> replicas =
+                new TreeSet<>(readers.areAlone() ? Set.of() : facts.server().replicas());
+        int listedCount = replicas.size();
         replicas.removeIf(this::hasMovedAway);
-        int staleConnections = facts.server().replicas().size() - replicas.size();
+        int staleConnections = listedCount - replicas.size();
         facts.context().topology().members().stream()
                 .filter(this::hasChannelToServer)
                 .forEach(replica -> replicas.add(replica.key()));
         if (!replicas.isEmpty()) {
-            return refuse(
+            // Such a reader is told apart once the connections of former replicas have ended.
+            boolean mayBeReaders = isReturning()
+                    && readers.count() > 0
+                    && replicas.stream()
+                            .allMatch(key -> facts.context()
+                                    .member(key)
+                                    .flatMap(Member::instance)
+                                    .isEmpty());
+            return Optional.of(new Refusal(
+                            mayBeReaders ? RefusalCode.TOPOLOGY_CHANGED : RefusalCode.WRONG_STATE,
                             replicas + " replicate from " + erasure.server() + " and would lose their source",
                             "relocate them first")
-                    .map(refusal -> refusal.because(Cause.HAS_REPLICAS.of(erasure.server(), replicas.size())));
+                    .because(Cause.HAS_REPLICAS.of(erasure.server(), replicas.size())));
         }
-        int readers = facts.binlogReaders().size();
-        return readers <= staleConnections
-                ? Optional.empty()
-                : refuse(
-                                "clients on " + facts.binlogReaders() + " read the binary logs of " + erasure.server(),
-                                "stop them first; the server may take a minute to notice that one has left")
-                        .map(refusal -> refusal.because(Cause.HAS_REPLICAS.of(erasure.server(), readers)));
+        if (isReturning() || facts.binlogReaders().size() <= staleConnections) {
+            return Optional.empty();
+        }
+        String remedy = "stop them first; the server may take a minute to notice that one has left";
+        return readers.count() > 0
+                ? refuse(
+                        readers.among(facts.context().topology()) + " read the binary logs of " + erasure.server(),
+                        remedy)
+                : refuse("clients on " + facts.binlogReaders() + " read the binary logs of " + erasure.server(), remedy)
+                        .map(refusal -> refusal.because(Cause.HAS_REPLICAS.of(
+                                erasure.server(), facts.binlogReaders().size())));
+    }
+
+    /** A server that a failover has left behind gets no further transactions, so a reader gains nothing from it. */
+    private boolean isReturning() {
+        return erasure.copy()
+                .filter(copy -> copy.options().isAutomatic()
+                        || (facts.context().failoverStartedAt().isPresent()
+                                && !facts.server().isReplica()))
+                .isPresent();
     }
 
     /** A source lists a replica that has left until it next tries to send to that replica. */
