@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.demo.sandbox.StallableLink;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +35,7 @@ class DiscardIT {
     private void start(ServerDistribution distribution) {
         fixture = FailoverFixture.start(
                 distribution,
-                builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)),
+                builder -> builder.behindStallableLinks().replicas(2).with(LosslessSemiSync.options(distribution)),
                 Map.of(
                         "Durability", "lossless",
                         "DurabilityOnTooFewReplicas", "block",
@@ -72,7 +73,8 @@ class DiscardIT {
     private SandboxServer crashWithWaitingCommit() {
         SandboxServer primary = fixture.primary();
         fixture.awaitProbeRounds(2);
-        fixture.servers().replicas().forEach(FailoverFixture::stopIoThread);
+        StallableLink link = primary.link().orElseThrow();
+        link.stallOnly("repl");
         CompletableFuture<Void> commit =
                 CompletableFuture.runAsync(() -> primary.execute("INSERT INTO app.notes VALUES (1)"));
         awaitThat("the commit waits")
@@ -80,9 +82,11 @@ class DiscardIT {
                                 "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
                         .isPresent());
         primary.kill();
-        fixture.servers().replicas().parallelStream().forEach(replica -> replica.execute("START REPLICA IO_THREAD"));
+        link.cut();
         assertThat(commit.handle((result, failure) -> failure).join()).isNotNull();
-        return fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+        SandboxServer successor = fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+        link.restore();
+        return successor;
     }
 
     private JsonNode awaitRetired() {
