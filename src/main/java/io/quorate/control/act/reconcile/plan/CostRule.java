@@ -84,8 +84,8 @@ final class CostRule {
                 .map(missing -> withMissing(missing, primary))
                 .orElseGet(() -> mayHaveReusedGtids(primary) ? withReusedGtids() : withNothingMissing(executed))
                 .filter(corrected -> !corrected.equals(cost))
-                .map(corrected -> new ServerRepair.Commit(
-                        new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
+                .map(corrected -> new ServerRepair.Commit(new RecoveryChange.CorrectCost(
+                        recovery.uid(), /* expected= */ cost, /* cost= */ corrected, facts.now())));
     }
 
     /** Another server may answer at the address. Unrelated MariaDB servers often share a {@code server_id}. */

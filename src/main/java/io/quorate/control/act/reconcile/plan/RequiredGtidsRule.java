@@ -84,8 +84,8 @@ final class RequiredGtidsRule {
                     Optional.of(cost.including(missing, facts.now())));
             return corrected.equals(cost)
                     ? Optional.empty()
-                    : Optional.of(new ServerRepair.Commit(
-                            new RecoveryChange.CorrectCost(recovery.uid(), cost, corrected, facts.now())));
+                    : Optional.of(new ServerRepair.Commit(new RecoveryChange.CorrectCost(
+                            recovery.uid(), /* expected= */ cost, /* cost= */ corrected, facts.now())));
         });
     }
 
