@@ -86,6 +86,9 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
             fail(Invariant.ERASURE_PERMITTED, server, "has rows, and was erased without --erase");
         }
         checkUniqueRowsSaved(server, granted);
+        if (granted.stream().allMatch(ErasurePermission::isForRewind)) {
+            checkNoneAcknowledged(server, donor);
+        }
         checkUnchanged(server, granted);
         checkNotInUse(server);
         if (donor.isUnableToCommit()) {
@@ -98,6 +101,17 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
                 server,
                 new Copy(granted.get(granted.size() - 1).command(), sim.raft().epoch()));
         incompleteCopies.put(server, "is erased and has received no copy");
+    }
+
+    /** A copy in place of a rewind may erase only what a rewind may undo. The donor's source will send the rest. */
+    private void checkNoneAcknowledged(SimServer server, SimServer donor) {
+        SortedSet<Long> erased = server.heldWrites();
+        erased.removeAll(donor.heldWrites());
+        erased.removeAll(sim.checkedCluster(server).newestPrimary().heldWrites());
+        sim.network().writes().stream()
+                .filter(write -> write.isAcknowledged() && erased.contains(write.id()))
+                .forEach(write -> fail(
+                        Invariant.ERASURE_PERMITTED, server, "had the acknowledged " + write + " erased unconfirmed"));
     }
 
     private static boolean isDiscarded(long write, List<ErasurePermission> granted) {

@@ -24,7 +24,9 @@ record ErasurePermission(
         BooleanSupplier isRequestOpen) {
 
     boolean isAutomatic() {
-        return command == ErasureCoverage.AUTOMATIC_CLONE || command == ErasureCoverage.AUTOMATIC_REBUILD;
+        return command == ErasureCoverage.AUTOMATIC_REWIND
+                || command == ErasureCoverage.AUTOMATIC_CLONE
+                || command == ErasureCoverage.AUTOMATIC_REBUILD;
     }
 
     boolean isForRewind() {
@@ -33,7 +35,7 @@ record ErasurePermission(
 
     boolean covers(Erasure erasure) {
         return server == erasure.server()
-                && !isForRewind()
+                && command != ErasureCoverage.REJOIN_BY_REWIND
                 && erasure.donor().isEmpty() == (command == ErasureCoverage.BINARY_LOG_RESET);
     }
 }

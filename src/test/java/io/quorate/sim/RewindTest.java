@@ -2,7 +2,11 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.hooks.DataCopy;
+import io.quorate.config.hooks.HookDefinition;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -19,6 +23,8 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.RejectedUndo;
+import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
@@ -65,6 +71,7 @@ class RewindTest {
     private Simulation sim;
     private ErasureOperator operator;
     private SimServer oldPrimary;
+    private boolean canExport = true;
 
     /** The script starts once db1 has failed with commits that no replica has. */
     private void afterFailover(String durability, String onReturn, Runnable beforeFailure, Runnable script) {
@@ -79,6 +86,10 @@ class RewindTest {
             operator = new ErasureOperator(sim, exports);
             sim.configure(DurabilityKeys.DURABILITY, durability);
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);
+            if (!canExport) {
+                sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, "");
+            }
+            addCopyHook();
             sim.addCluster("db1", "db2", "db3", "db4");
             oldPrimary = sim.server("db1");
             sim.addLoad(Duration.ofMillis(100));
@@ -100,6 +111,16 @@ class RewindTest {
 
     private void afterFailover(String durability, String onReturn, Runnable script) {
         afterFailover(durability, onReturn, () -> {}, script);
+    }
+
+    private void addCopyHook() {
+        sim.configure(HookKeys.COPY_PROCESSES, List.of(HookDefinition.ofPlainString("copy")));
+        sim.hooks().set(HookPoint.COPY, SimCloning.CLONE_TIME, values -> {
+            DataCopy copy = (DataCopy) values;
+            SimCloning.restore(
+                    sim.network().server(copy.target()), sim.network().server(copy.donor()));
+            return true;
+        });
     }
 
     private void restartOldPrimary() {
@@ -403,13 +424,103 @@ class RewindTest {
 
     @Test
     void whatCannotBeUndoneIsRefusedEvenAfterAReview() {
-        afterFailover("lossless", "rewind", () -> {
+        afterFailover("lossless", "attach", () -> {
             oldPrimary.logStatements();
             restartOldPrimary();
             assertStaysAsItIs();
 
             assertRefused(
                     operator.rewind("db1", successor().name(), /* confirms= */ true), RefusalCode.ERRANT_TRANSACTIONS);
+        });
+    }
+
+    private void assertWasCopied() {
+        assertThat(PendingCopy.parse(sim.tags("db1").getOrDefault(PendingCopy.FINISHED_TAG, "")))
+                .hasValueSatisfying(copy -> {
+                    assertThat(copy.isRewind()).isFalse();
+                    assertThat(copy.request().options().replacesRewind()).isTrue();
+                    assertThat(copy.export()).isNotEmpty();
+                });
+    }
+
+    @Test
+    void aCopyReplacesARewindThatIsRefused() {
+        afterFailover("lossless", "rewind", () -> {
+            oldPrimary.logStatements();
+            restartOldPrimary();
+
+            assertRejoins();
+            assertWasCopied();
+        });
+    }
+
+    @Test
+    void aCopyReplacesAnUndoThatKeepsFailing() {
+        afterFailover("lossless", "rewind", () -> {
+            AtomicInteger rejections = new AtomicInteger();
+            rejectEveryUndo(rejections);
+            restartOldPrimary();
+
+            assertRejoins();
+            assertThat(rejections).hasValue(5);
+            assertWasCopied();
+        });
+    }
+
+    private void rejectEveryUndo(AtomicInteger count) {
+        RejectedUndo rejection = new RejectedUndo(oldPrimary);
+        sim.faults().beforeStatement(statement -> statement.text().startsWith("undo"), () -> {
+            count.incrementAndGet();
+            rejection.begin();
+            sim.faults().runAfter(Duration.ofSeconds(1), () -> {
+                rejection.end();
+                rejectEveryUndo(count);
+            });
+        });
+    }
+
+    @Test
+    void theNextLeaderFinishesThatCopy() {
+        afterFailover("lossless", "rewind", () -> {
+            oldPrimary.logStatements();
+            restartOldPrimary();
+            sim.await("the record", () -> sim.tags("db1").containsKey(PendingCopy.TAG));
+            sim.faults().crashLeader(Duration.ofSeconds(5));
+
+            assertRejoins();
+            assertWasCopied();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unmanaged", "lossless"})
+    void nothingIsCopiedWithoutTheProof(String durability) {
+        afterFailover(durability, "rewind", () -> {
+            oldPrimary.logStatements();
+            restartOldPrimary();
+            if (durability.equals("lossless")) {
+                sim.faults().writeErrantTransaction("db1");
+            }
+
+            assertStaysAsItIs();
+        });
+    }
+
+    @Test
+    void aRefusedRewindIsNotAdvised() {
+        canExport = false;
+        afterFailover("lossless", "rewind", () -> {
+            oldPrimary.logStatements();
+            restartOldPrimary();
+            assertStaysAsItIs();
+
+            assertThat(sim.awaitLeader()
+                            .services()
+                            .ports()
+                            .findings()
+                            .ofCluster(sim.cluster(successor().name())))
+                    .anyMatch(finding -> finding.code().equals("unacknowledged_transactions"))
+                    .noneMatch(finding -> finding.action().description().contains("--rewind"));
         });
     }
 

@@ -168,15 +168,16 @@ public final class RecoveryKeys {
                     "AutomaticRejoin", "never", "never", "attach", "clone", "rebuild", "rewind")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
-            .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
-                    + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
-                    + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
-                    + " possible. If that is not possible for an old primary, Quorate [DELETES ALL ITS DATA](erasure.md#automatic-erasure)"
-                    + " and copies the cluster's data with MySQL's clone plugin. Its errant transactions are lost unless"
-                    + " `ErrantTransactionsDirectory` is set. With `\"rebuild\"`, Quorate always exports them first, and then"
-                    + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`. With `\"rewind\"`,"
-                    + " Quorate attaches the server, and first [undoes](recovery/rewind.md) the errant transactions of an old"
-                    + " primary if no client saw them succeed.");
+            .doc(
+                    "What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
+                            + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
+                            + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
+                            + " possible. If that is not possible for an old primary, Quorate [DELETES ALL ITS DATA](erasure.md#automatic-erasure)"
+                            + " and copies the cluster's data with MySQL's clone plugin. Its errant transactions are lost unless"
+                            + " `ErrantTransactionsDirectory` is set. With `\"rebuild\"`, Quorate always exports them first, and then"
+                            + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`. With `\"rewind\"`,"
+                            + " Quorate attaches the server, and first [undoes](recovery/rewind.md) the errant transactions of an old"
+                            + " primary if no client saw them succeed. If they cannot be undone, Quorate rebuilds that server.");
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)
             .doc("Directory in which the leader saves a server's errant transactions before a"

@@ -82,11 +82,11 @@ final class Actions {
         return command(Kind.SHOW_READINESS, description, "policy", argument(cluster), "set", new Option(assignment));
     }
 
-    static FindingAction rebuild(InstanceKey server) {
+    static FindingAction rebuild(InstanceKey server, boolean mayRewind) {
         return command(
                 Kind.SHOW_SERVER,
-                "Rebuild the server. That exports the transactions, and replaces all its data. If rejoin --rewind accepts"
-                        + " the transactions, it needs no copy.",
+                "Rebuild the server. That exports the transactions, and replaces all its data."
+                        + (mayRewind ? " If rejoin --rewind accepts the transactions, it needs no copy." : ""),
                 "rebuild",
                 server,
                 new Option("--erase"));

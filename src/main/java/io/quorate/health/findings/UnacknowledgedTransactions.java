@@ -32,12 +32,7 @@ final class UnacknowledgedTransactions {
                         .isEmpty()) {
             return List.of();
         }
-        String hookSet = facts.cluster().settings().getOrDefault("hookSet", "");
-        FindingAction rebuild = returned.version().hasClonePlugin()
-                        || facts.settings().hasCopyHooks().test(hookSet)
-                ? Actions.rebuild(member.key())
-                : Actions.showServer(
-                        "Undo the transactions with rejoin --rewind. If that is refused, restore the server from a backup, or set CopyProcesses and rebuild it.");
+        FindingAction rebuild = RewindFindings.adviceFor(facts, returned);
         return List.of(
                 facts.finding(
                         FindingCode.ERRANT_TRANSACTIONS,

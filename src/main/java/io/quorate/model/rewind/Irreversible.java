@@ -31,6 +31,11 @@ public record Irreversible(Code code, String reason) implements Reversibility {
         /** The server has answered a row change with an error. */
         REJECTED,
         /** The server has executed a transaction since it was checked. */
-        CHANGED
+        CHANGED;
+
+        /** False if the binary log may not show all that a copy would erase. */
+        public boolean allowsCopy() {
+            return this != NOT_IN_LOG && this != CHANGED;
+        }
     }
 }

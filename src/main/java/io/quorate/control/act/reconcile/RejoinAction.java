@@ -4,13 +4,16 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.RejoinByClone;
 import io.quorate.control.act.operations.plan.provision.Rewind;
@@ -27,6 +30,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -138,23 +142,79 @@ final class RejoinAction {
         if (report instanceof OperationReport.Refused refused
                 && refused.refusal().code() == RefusalCode.ERRANT_TRANSACTIONS
                 && mayRewind()) {
-            report = runOperation(new Rewind(key, status.primary(), /* isAutomatic= */ true));
+            rewind();
         } else if (report instanceof OperationReport.Refused refused
                 && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
                 && copy.isPresent()) {
-            // The dry run keeps the timeline from announcing an erasure that the gate refuses.
-            report = operationRunner.apply(
-                    new OperationRequest(copy.get(), LOCK_OWNER, /* isDryRun= */ true, Optional.empty()));
-            if (report instanceof OperationReport.Previewed) {
-                announceClone(copy.get(), refused.refusal());
-                if (!now().isBefore(repair.deadline())) {
-                    return;
-                }
-                isCopying = true;
-                report = runOperation(copy.get());
-            }
+            copy(copy.get(), refused.refusal().reason()).ifPresent(this::handleReport);
+        } else {
+            handleReport(report);
         }
-        handleReport(report);
+    }
+
+    /** Falls back to a copy, which the erasure gate admits only with the proof that the rewind needs. */
+    private void rewind() {
+        OperationReport report = runOperation(new Rewind(key, status.primary(), /* isAutomatic= */ true));
+        String obstacle = obstacleToRewind(report).orElse(null);
+        if (obstacle == null || !mayRewind()) {
+            handleReport(report);
+            return;
+        }
+        int bandwidth = policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH);
+        copy(new Rebuild(key, status.primary(), CopyOptions.insteadOfRewind(bandwidth)), obstacle)
+                .map(result -> result instanceof OperationReport.Refused refused ? after(obstacle, refused) : result)
+                .ifPresent(this::handleReport);
+    }
+
+    /** Why the errant transactions stay. Empty if the rewind has changed rows, or if another attempt may succeed. */
+    private Optional<String> obstacleToRewind(OperationReport report) {
+        if (report instanceof OperationReport.Refused refused) {
+            return Optional.of(refused.refusal())
+                    .filter(refusal -> refusal.code() == RefusalCode.ERRANT_TRANSACTIONS)
+                    .map(Refusal::reason);
+        }
+        boolean isLastAttempt = memory.failedRejoins.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
+        boolean isUnderWay = services.log()
+                .state()
+                .metadata()
+                .tags()
+                .getOrDefault(key, Collections.emptySortedMap())
+                .containsKey(PendingCopy.TAG);
+        if (!(report instanceof OperationReport.FinishedRun ended) || !isLastAttempt || isUnderWay) {
+            return Optional.empty();
+        }
+        return ended.report().failures().stream()
+                .flatMap(server -> server.failure().stream())
+                .filter(step -> step.step() instanceof RewindStep.UndoErrant)
+                .map(StepReport::describe)
+                .findFirst();
+    }
+
+    private static OperationReport after(String obstacleToRewind, OperationReport.Refused copy) {
+        Refusal refusal = copy.refusal();
+        return new OperationReport.Refused(
+                copy.operation(),
+                new Refusal(
+                        refusal.code(),
+                        obstacleToRewind + ". A copy is refused too: " + refusal.reason(),
+                        refusal.remedy(),
+                        refusal.causes()));
+    }
+
+    /** Empty if the period for an automatic rejoin has ended meanwhile. */
+    private Optional<OperationReport> copy(Operation copy, String reason) {
+        // The dry run keeps the timeline from announcing an erasure that the gate refuses.
+        OperationReport preview =
+                operationRunner.apply(new OperationRequest(copy, LOCK_OWNER, /* isDryRun= */ true, Optional.empty()));
+        if (!(preview instanceof OperationReport.Previewed)) {
+            return Optional.of(preview);
+        }
+        announceClone(copy, reason);
+        if (!now().isBefore(repair.deadline())) {
+            return Optional.empty();
+        }
+        isCopying = true;
+        return Optional.of(runOperation(copy));
     }
 
     /**
@@ -197,14 +257,13 @@ final class RejoinAction {
      * Records in the recovery's timeline that the server will be overwritten by a clone. No data is deleted before that
      * entry is committed. The entry also warns operators in time that mysqld may need a manual start.
      */
-    private void announceClone(Operation copy, Refusal refusal) {
+    private void announceClone(Operation copy, String reason) {
         if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
             return;
         }
         String message = copy instanceof Rebuild
-                ? key + " will be erased and rebuilt once its errant transactions are exported, because "
-                        + refusal.reason()
-                : "All data on " + key + " will be replaced by a clone, because " + refusal.reason()
+                ? key + " will be erased and rebuilt once its errant transactions are exported, because " + reason
+                : "All data on " + key + " will be replaced by a clone, because " + reason
                         + ". If mysqld has no supervisor process, start it after it shuts down";
         LOG.warn("{}", message);
         recordSteps(List.of(new RecordSteps.Step(now(), message)));

@@ -87,7 +87,7 @@ record CopyPreparation(
     }
 
     private Optional<RewindTarget> rewindTarget() {
-        return gate.planned().reversal().map(Reversal::target);
+        return gate.planned().reversal().filter(found -> operation.isRewind()).map(Reversal::target);
     }
 
     private String baseline() throws ServerException {

@@ -107,7 +107,8 @@ record ErasureReader(
                     source.isPresent() && new LostBinlogTail(connections).isHeldBy(server, source.get()),
                     !services.exportDirectory().get().isEmpty(),
                     Optional.empty());
-            return Checked.of(erasure.isRewind() && earlier.isEmpty() ? withReversibility(facts, gateway) : facts);
+            return Checked.of(
+                    erasure.isOrReplacesRewind() && earlier.isEmpty() ? withReversibility(facts, gateway) : facts);
         } catch (ServerException e) {
             return Checked.refused(new Refusal(
                     e.failure().isUnreachable() ? RefusalCode.UNREACHABLE : RefusalCode.WRONG_STATE,

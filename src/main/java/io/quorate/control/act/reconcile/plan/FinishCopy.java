@@ -64,6 +64,7 @@ final class FinishCopy {
                                 .filter(mode -> copy.isRewind()
                                         ? mode == RejoinMode.REWIND
                                         : mode == RejoinMode.CLONE
+                                                || (mode == RejoinMode.REWIND && options.replacesRewind())
                                                 || (mode == RejoinMode.REBUILD && !options.isExportOptional()))
                                 .isPresent());
     }

@@ -5,6 +5,8 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts.Failure;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.rewind.Irreversible;
+import io.quorate.model.rewind.Reversibility;
 import java.util.Optional;
 
 /** The further checks of the {@link ErasureGate} for a copy that no operator has requested. */
@@ -45,6 +47,28 @@ record AutomaticErasureRules(Erasure erasure, ErasureFacts facts) {
                 ? Optional.of(Refusal.of(
                         RefusalCode.RECOVERY_RUNNING, "the hooks of recovery " + recovery.id() + " may still fail it"))
                 : Optional.empty();
+    }
+
+    /**
+     * A copy in place of a rewind needs the rewind's proof. So does each further attempt, because a new source can lack more
+     * transactions, until the server has none of its own. The facts must be those of the first reading.
+     */
+    Optional<Refusal> checkMayReplaceRewind() {
+        if (erasure.earlierAttempt().isPresent()
+                && UniqueTransactions.of(facts)
+                        .filter(UniqueTransactions::isEmpty)
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        Reversibility reversibility =
+                facts.rewind().map(ErasureFacts.RewindFacts::reversibility).orElse(null);
+        if (reversibility == null) {
+            return refuse("the errant transactions of " + erasure.server() + " are not known by GTID");
+        }
+        if (reversibility instanceof Irreversible obstacle && !obstacle.code().allowsCopy()) {
+            return refuse("the binary log of " + erasure.server() + " may not show all that a copy would erase");
+        }
+        return new RewindRules(erasure, facts).doubts().stream().findFirst().flatMap(this::refuse);
     }
 
     private Optional<Refusal> refuse(String reason) {

@@ -57,6 +57,15 @@ public record Erasure(Operation operation, DestructiveStep step, boolean isRevie
         return step instanceof RewindStep;
     }
 
+    /** Whether this is a copy that the policy allows only with the proof of a rewind. */
+    public boolean replacesRewind() {
+        return options().filter(CopyOptions::replacesRewind).isPresent();
+    }
+
+    public boolean isOrReplacesRewind() {
+        return isRewind() || replacesRewind();
+    }
+
     public boolean usesHooks() {
         return step instanceof CloneStep.RunCopyHooks;
     }

@@ -60,6 +60,9 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
     }
 
     Optional<Refusal> checkProvedOrConfirmed() {
+        if (erasure.replacesRewind()) {
+            return new AutomaticErasureRules(erasure, planned).checkMayReplaceRewind();
+        }
         Reversal reversal = planned.reversal().orElse(null);
         if (reversal == null) {
             return Optional.empty();

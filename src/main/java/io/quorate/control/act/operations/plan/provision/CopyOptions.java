@@ -11,13 +11,15 @@ import java.util.Optional;
  * @param maxBandwidth the limit of the copy in MiB per second; 0 keeps the server's own setting
  * @param donor empty if Quorate chooses the donor
  * @param isAutomatic whether the cluster's policy, and not an operator, asked for the copy
+ * @param replacesRewind whether the policy asked for a rewind, whose proof the copy then needs
  */
 public record CopyOptions(
         boolean mayErase,
         boolean isExportOptional,
         int maxBandwidth,
         Optional<InstanceKey> donor,
-        boolean isAutomatic) {
+        boolean isAutomatic,
+        boolean replacesRewind) {
 
     /** The largest value of {@code clone_max_data_bandwidth}. */
     private static final int MAX_BANDWIDTH = 1_048_576;
@@ -27,6 +29,26 @@ public record CopyOptions(
             throw new IllegalArgumentException(
                     "the bandwidth must be from 0 to " + MAX_BANDWIDTH + " MiB/s, but is " + maxBandwidth);
         }
+    }
+
+    public CopyOptions(
+            boolean mayErase,
+            boolean isExportOptional,
+            int maxBandwidth,
+            Optional<InstanceKey> donor,
+            boolean isAutomatic) {
+        this(mayErase, isExportOptional, maxBandwidth, donor, isAutomatic, /* replacesRewind= */ false);
+    }
+
+    /** The options of the copy with which {@code onReturn=rewind} follows a refused rewind. */
+    public static CopyOptions insteadOfRewind(int maxBandwidth) {
+        return new CopyOptions(
+                /* mayErase= */ true,
+                /* isExportOptional= */ false,
+                Math.min(maxBandwidth, MAX_BANDWIDTH),
+                Optional.empty(),
+                /* isAutomatic= */ true,
+                /* replacesRewind= */ true);
     }
 
     /** The options of a copy that the cluster's policy asks for. */

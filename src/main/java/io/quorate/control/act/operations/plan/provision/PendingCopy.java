@@ -203,6 +203,9 @@ public record PendingCopy(
         fields.put("bandwidth", options.maxBandwidth());
         fields.put("namedDonor", options.donor().isPresent());
         fields.put("automatic", options.isAutomatic());
+        if (options.replacesRewind()) {
+            fields.put("replacesRewind", true);
+        }
         request.permit().ifPresent(permit -> {
             fields.put("serverId", permit.serverId());
             fields.put("serverUuid", permit.serverUuid());
@@ -245,7 +248,8 @@ public record PendingCopy(
                 Boolean.parseBoolean(fields.get("discardErrant")),
                 Integer.parseInt(fields.getOrDefault("bandwidth", "")),
                 Optional.of(donor).filter(key -> Boolean.parseBoolean(fields.get("namedDonor"))),
-                Boolean.parseBoolean(fields.get("automatic")));
+                Boolean.parseBoolean(fields.get("automatic")),
+                Boolean.parseBoolean(fields.get("replacesRewind")));
         return new PendingCopy(
                 new Request(
                         fields.getOrDefault("id", ""),
