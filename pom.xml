@@ -36,6 +36,7 @@
     <netty.version>4.1.142.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <zstd.version>1.5.7-9</zstd.version>
     <binlog-connector.version>0.41.5</binlog-connector.version>
     <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
     <lanterna.version>3.1.5</lanterna.version>
@@ -355,13 +356,11 @@
       <groupId>io.debezium</groupId>
       <artifactId>mysql-binlog-connector-java</artifactId>
       <version>${binlog-connector.version}</version>
-      <exclusions>
-        <!-- Only compressed transactions need it, and a rewind refuses those. -->
-        <exclusion>
-          <groupId>com.github.luben</groupId>
-          <artifactId>zstd-jni</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>${zstd.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -23,7 +23,7 @@ public record Irreversible(Code code, String reason) implements Reversibility {
         PARTIAL_JSON,
         UNKNOWN_EVENT,
         COLUMN_TYPE,
-        /** The table is no plain InnoDB table with a primary key, or does not match its logged rows. */
+        /** The table is no plain InnoDB table, or does not match its logged rows. */
         TABLE,
         CASCADE,
         /** A row differs from its image in the binary log. */

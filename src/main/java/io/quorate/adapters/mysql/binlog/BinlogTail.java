@@ -27,6 +27,7 @@ public final class BinlogTail implements Predicate<RawEvent> {
     private final GtidSet elsewhere;
     private final List<RowChange> changes = new ArrayList<>();
     private final Map<Long, TableMap> tablesById = new HashMap<>();
+    private final Map<Long, RawEvent> tableMapEvents = new HashMap<>();
     private GtidSet passed = OracleGtidSet.empty();
     private GtidSet collected = OracleGtidSet.empty();
     private BinlogCoordinates start = BinlogCoordinates.NONE;
@@ -77,13 +78,29 @@ public final class BinlogTail implements Predicate<RawEvent> {
         } else if (started != null) {
             begin(started, event);
         } else if (current != null) {
-            append(current, event);
+            for (RawEvent original : uncompress(event)) {
+                if (current == null) {
+                    throw new IOException("a payload continues after its transaction");
+                }
+                append(current, original);
+            }
         } else if (event.type() == EventType.INCIDENT && !start.isEmpty()) {
-            throw new IrreversibleException(Code.NOT_IN_LOG, "the server could not log all of its changes");
+            throw lostChanges();
         }
         if (event.endPosition() != 0) {
             position += (event.endPosition() - position) & BinlogCopy.POSITION_MASK;
         }
+    }
+
+    private static List<RawEvent> uncompress(RawEvent event) throws IOException, IrreversibleException {
+        return switch (event.type()) {
+            case EventType.TRANSACTION_PAYLOAD -> CompressedEvents.ofPayload(event);
+            case EventType.MARIADB_COMPRESSED_QUERY,
+                    EventType.MARIADB_COMPRESSED_WRITE_ROWS,
+                    EventType.MARIADB_COMPRESSED_UPDATE_ROWS,
+                    EventType.MARIADB_COMPRESSED_DELETE_ROWS -> List.of(CompressedEvents.ofMariaDb(event));
+            default -> List.of(event);
+        };
     }
 
     private void begin(LoggedTransaction transaction, RawEvent event) throws IrreversibleException {
@@ -121,33 +138,54 @@ public final class BinlogTail implements Predicate<RawEvent> {
         requireWithinLimits();
         String subject = "the transaction " + transaction.gtid().toLine();
         switch (event.type()) {
-            case EventType.TABLE_MAP -> {
-                TableMap table = new TableMap(event);
-                tablesById.put(table.id(), table);
-            }
+            case EventType.TABLE_MAP -> addTableMap(event);
             case EventType.WRITE_ROWS,
                     EventType.UPDATE_ROWS,
                     EventType.DELETE_ROWS,
+                    EventType.PARTIAL_UPDATE_ROWS,
                     EventType.WRITE_ROWS_V1,
                     EventType.UPDATE_ROWS_V1,
-                    EventType.DELETE_ROWS_V1 -> changes.addAll(RowDecoder.decode(event, tablesById));
+                    EventType.DELETE_ROWS_V1 -> changes.addAll(RowDecoder.decode(event, tableOf(event)));
             case EventType.QUERY -> requireHarmless(new QueryEvent(event).prefix(), subject);
             case EventType.XID, EventType.ROWS_QUERY, EventType.MARIADB_ANNOTATE_ROWS -> {}
             case EventType.INT_VARIABLE, EventType.RAND, EventType.USER_VARIABLE, EventType.BEGIN_LOAD_QUERY ->
                 throw loggedAsStatement(subject);
             case EventType.XA_PREPARE -> throw xa(subject);
-            case EventType.PARTIAL_UPDATE_ROWS ->
-                throw new IrreversibleException(
-                        Code.PARTIAL_JSON, subject + " has a partial JSON update (binlog_row_value_options)");
+            case EventType.INCIDENT -> throw lostChanges();
             default ->
                 throw new IrreversibleException(
-                        Code.UNKNOWN_EVENT, subject + " has a compressed or unknown event (type " + event.type() + ")");
+                        Code.UNKNOWN_EVENT, subject + " has an unknown event (type " + event.type() + ")");
         }
         requireWithinLimits();
         if (transaction.accept(event)) {
             collected = collected.union(transaction.gtid());
             current = null;
         }
+    }
+
+    /** A server also maps tables that a statement only might have changed, so a map is not decoded until it has rows. */
+    private void addTableMap(RawEvent event) {
+        long id = TableMap.readId(event);
+        tableMapEvents.put(id, event);
+        tablesById.remove(id);
+    }
+
+    private TableMap tableOf(RawEvent rows) throws IOException, IrreversibleException {
+        long id = TableMap.readId(rows);
+        TableMap table = tablesById.get(id);
+        if (table == null) {
+            RawEvent map = tableMapEvents.get(id);
+            if (map == null) {
+                throw new IOException("a row event has no table map");
+            }
+            table = new TableMap(map);
+            tablesById.put(id, table);
+        }
+        return table;
+    }
+
+    private static IrreversibleException lostChanges() {
+        return new IrreversibleException(Code.NOT_IN_LOG, "the server could not log all of its changes");
     }
 
     /** {@code ROLLBACK TO} is logged only after a change of a nontransactional table, so a savepoint alone has no effect. */
@@ -171,11 +209,15 @@ public final class BinlogTail implements Predicate<RawEvent> {
 
     private void requireWithinLimits() throws IrreversibleException {
         if (changes.size() > Reversal.MAX_ROW_CHANGES || sizeInBytes > (long) Reversal.MAX_MEBIBYTES << 20) {
-            throw new IrreversibleException(
-                    Code.TOO_LARGE,
-                    "the errant transactions exceed the limit of " + Reversal.MAX_ROW_CHANGES + " row changes and "
-                            + Reversal.MAX_MEBIBYTES + " MiB");
+            throw tooLarge();
         }
+    }
+
+    static IrreversibleException tooLarge() {
+        return new IrreversibleException(
+                Code.TOO_LARGE,
+                "the errant transactions exceed the limit of " + Reversal.MAX_ROW_CHANGES + " row changes and "
+                        + Reversal.MAX_MEBIBYTES + " MiB");
     }
 
     private void requireBetweenTransactions() throws IrreversibleException {

@@ -35,6 +35,9 @@ final class EventType {
     static final int MARIADB_GTID = 162;
     static final int MARIADB_START_ENCRYPTION = 164;
     static final int MARIADB_COMPRESSED_QUERY = 165;
+    static final int MARIADB_COMPRESSED_WRITE_ROWS = 166;
+    static final int MARIADB_COMPRESSED_UPDATE_ROWS = 167;
+    static final int MARIADB_COMPRESSED_DELETE_ROWS = 168;
 
     private EventType() {}
 }

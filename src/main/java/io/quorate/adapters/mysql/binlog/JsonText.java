@@ -7,6 +7,7 @@ import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Optional;
 
 /** Converts MySQL's binary JSON to text. Times and opaque values become the strings that the server prints for them. */
 public final class JsonText extends JsonBinary {
@@ -20,9 +21,9 @@ public final class JsonText extends JsonBinary {
         this.input = input;
     }
 
-    /** An empty value, which {@code INSERT IGNORE} can store, is the JSON null. */
-    public static String of(byte[] document) {
-        return document.length == 0 ? "null" : new JsonText(new Utf8Input(document)).getString();
+    /** An empty value, which {@code INSERT IGNORE} can store, is the JSON null. The result is empty for a malformed document. */
+    public static Optional<String> of(byte[] document) {
+        return Optional.of(document.length == 0 ? "null" : new JsonText(new BoundedInput(document)).getString());
     }
 
     @Override
@@ -44,18 +45,5 @@ public final class JsonText extends JsonBinary {
                         : "base64:type" + type.getCode() + ":"
                                 + Base64.getMimeEncoder(BASE64_LINE_LENGTH, new byte[] {'\n'})
                                         .encodeToString(value));
-    }
-
-    /** The library reads the names of an object's members in the platform's character set. */
-    private static final class Utf8Input extends ByteArrayInputStream {
-
-        Utf8Input(byte[] bytes) {
-            super(bytes);
-        }
-
-        @Override
-        public String readString(int length) throws IOException {
-            return new String(read(length), StandardCharsets.UTF_8);
-        }
     }
 }

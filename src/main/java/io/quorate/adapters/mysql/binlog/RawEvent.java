@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
@@ -48,6 +51,32 @@ public final class RawEvent {
         this.bytes = bytes;
         // Whether an artificial event has a checksum depends on the flavor and on the files around the event.
         this.hasChecksum = isArtificial() ? endsWithItsChecksum() : fileHasChecksums;
+    }
+
+    /** The events of a transaction's payload, which have no checksums. */
+    static List<RawEvent> split(byte[] payload) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
+        List<RawEvent> events = new ArrayList<>();
+        for (int start = 0; start < payload.length; ) {
+            int size = buffer.getInt(start + SIZE_OFFSET);
+            if (size < HEADER_BYTES || size > payload.length - start) {
+                throw new IOException("an event exceeds its payload");
+            }
+            events.add(new RawEvent(Arrays.copyOfRange(payload, start, start + size), /* fileHasChecksums= */ false));
+            start += size;
+        }
+        return events;
+    }
+
+    /** This event with another type and body, and without a checksum. */
+    RawEvent withBody(int type, byte[] body) {
+        ByteBuffer event = ByteBuffer.allocate(HEADER_BYTES + body.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(bytes, 0, HEADER_BYTES)
+                .put(body)
+                .put(TYPE_OFFSET, (byte) type)
+                .putInt(SIZE_OFFSET, HEADER_BYTES + body.length);
+        return new RawEvent(event.array(), /* fileHasChecksums= */ false);
     }
 
     /** Whether the server made this event for the stream. Such an event is in no file. */

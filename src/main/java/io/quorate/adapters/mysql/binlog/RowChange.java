@@ -7,5 +7,6 @@ import java.util.Optional;
  *
  * @param before empty for an insert
  * @param after empty for a delete
+ * @param logsCascades whether the log also has the rows that foreign keys have changed, as it can from MySQL 9.6 on
  */
-public record RowChange(TableMap table, Optional<RowImage> before, Optional<RowImage> after) {}
+public record RowChange(TableMap table, Optional<RowImage> before, Optional<RowImage> after, boolean logsCascades) {}

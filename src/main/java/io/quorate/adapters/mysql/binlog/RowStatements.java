@@ -45,11 +45,15 @@ public record RowStatements(RawEvent formatDescription, boolean isMariaDb) {
             ByteArrayOutputStream body = new ByteArrayOutputStream();
             BitSet columns = rows.get(next).columns();
             body.writeBytes(rowsHeader(table, columns));
-            do {
-                body.writeBytes(rows.get(next++).encoded());
-            } while (next < rows.size()
-                    && rows.get(next).columns().equals(columns)
-                    && body.size() + rows.get(next).encoded().length <= STATEMENT_BYTES);
+            body.writeBytes(rows.get(next++).encoded());
+            while (next < rows.size() && rows.get(next).columns().equals(columns)) {
+                byte[] row = rows.get(next).encoded();
+                if (body.size() + row.length > STATEMENT_BYTES) {
+                    break;
+                }
+                body.writeBytes(row);
+                next++;
+            }
             statements.add(statement(
                     formatDescription.newEvent(EventType.TABLE_MAP, table.body()),
                     formatDescription.newEvent(type, body.toByteArray())));

@@ -3,7 +3,6 @@ package io.quorate.adapters.mysql.binlog;
 import com.github.shyiko.mysql.binlog.event.TableMapEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.TableMapEventDataDeserializer;
-import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import io.quorate.model.rewind.Irreversible.Code;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +35,7 @@ public final class TableMap {
     TableMap(RawEvent event) throws IOException, IrreversibleException {
         this.body = event.bodyBytes();
         this.name = readName(event.body());
-        ByteArrayInputStream input = new ByteArrayInputStream(body);
+        BoundedInput input = new BoundedInput(body);
         input.skipNBytes(ID_BYTES + FLAGS_BYTES);
         input.skipNBytes(input.read() + 1);
         input.skipNBytes(input.read() + 1);
@@ -53,7 +52,13 @@ public final class TableMap {
         input.skipNBytes(input.readPackedInteger() + (types.length + 7L) / Byte.SIZE);
         // The optional metadata that follows is not needed, and differs between flavors.
         byte[] required = Arrays.copyOf(body, body.length - input.available());
-        this.columns = new TableMapEventDataDeserializer().deserialize(new ByteArrayInputStream(required));
+        this.columns = new TableMapEventDataDeserializer().deserialize(new BoundedInput(required));
+    }
+
+    /** The ID at the start of a table map event or a row event. */
+    static long readId(RawEvent event) {
+        ByteBuffer body = event.body();
+        return Integer.toUnsignedLong(body.getInt()) | ((long) Short.toUnsignedInt(body.getShort()) << Integer.SIZE);
     }
 
     /** Reads the name from the body of a table map event. */

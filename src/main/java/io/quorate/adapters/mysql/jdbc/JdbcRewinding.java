@@ -56,11 +56,13 @@ record JdbcRewinding(
             if (retained.isEmpty()) {
                 throw new IrreversibleException(Code.SERVER, "it has no transaction in common with its source");
             }
-            RewindTarget target = new RewindTarget(retained, fileNumber(files.get(files.size() - 1)) + 1);
+            long resetFile = fileNumber(files.get(files.size() - 1)) + 1;
             return calls.call(session -> {
                 try {
                     UndoTransaction undo = new UndoTransaction(session, tail, version.isMariaDb());
-                    return new Reversal(executed, tail.start(), target, undo.effects(), !undo.check());
+                    UndoTransaction.Checked rows = undo.check();
+                    RewindTarget target = new RewindTarget(retained, resetFile, rows.keylessBalance());
+                    return new Reversal(executed, tail.start(), target, undo.effects(), rows.isUndone());
                 } catch (IrreversibleException e) {
                     return e.obstacle();
                 }
@@ -179,7 +181,7 @@ record JdbcRewinding(
                     if (strictMode.isPresent()) {
                         session.query(isMariaDb ? "SET GLOBAL read_only = 1" : "SET GLOBAL super_read_only = 0");
                     }
-                    transaction.run(same -> isUnchanged(same, reversal));
+                    transaction.run(reversal.target().keylessBalance(), same -> isUnchanged(same, reversal));
                     return Optional.empty();
                 } catch (IrreversibleException e) {
                     return Optional.of(e.obstacle());

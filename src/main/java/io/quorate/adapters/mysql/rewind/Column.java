@@ -13,10 +13,13 @@ import io.quorate.model.rewind.Irreversible.Code;
 import java.io.Serializable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A stored column of a table. A logged value and a selected value are both reduced to a text, and are compared in that form.
@@ -32,6 +35,14 @@ record Column(int index, String name, String type, Kind kind, int size, String c
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
             .build();
+
+    /** A longer value is selected as a digest, because {@code HEX} returns NULL beyond {@code max_allowed_packet}. */
+    private static final int MAX_SELECTED_BYTES = 400;
+
+    private static final String DIGEST_PREFIX = "#";
+
+    private static final Pattern LARGE_TYPE =
+            Pattern.compile("[a-z]*(blob|text|geom|polygon|linestring|multipoint)|var");
 
     /** The text of bytes is hexadecimal. */
     enum Kind {
@@ -85,7 +96,7 @@ record Column(int index, String name, String type, Kind kind, int size, String c
                     Optional.of(HexFormat.of()
                             .withUpperCase()
                             .formatHex(bytes.length < size ? Arrays.copyOf(bytes, size) : bytes));
-                case JSON -> Optional.of(JsonText.of(bytes));
+                case JSON -> JsonText.of(bytes);
                 default -> Optional.empty();
             };
         }
@@ -119,7 +130,41 @@ record Column(int index, String name, String type, Kind kind, int size, String c
             // A FLOAT is otherwise rounded to six digits.
             case FLOATING -> column + " + 0e0";
             case TEMPORAL, JSON -> "CAST(" + column + " AS CHAR)";
-            case BYTES -> "HEX(" + column + ")";
+            case BYTES ->
+                mayBeLarge()
+                        ? "IF(LENGTH(" + column + ") > " + MAX_SELECTED_BYTES + ", CONCAT('" + DIGEST_PREFIX
+                                + "', SHA2(" + column + ", 256)), HEX(" + column + "))"
+                        : "HEX(" + column + ")";
+        };
+    }
+
+    private boolean mayBeLarge() {
+        return kind == Kind.BYTES && LARGE_TYPE.matcher(type).lookingAt();
+    }
+
+    /** What {@link #expression} returns for these bytes. */
+    private String selectedBytes(String logged) {
+        if (!mayBeLarge() || logged.length() <= 2 * MAX_SELECTED_BYTES) {
+            return logged;
+        }
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256").digest(HexFormat.of().parseHex(logged));
+            return DIGEST_PREFIX + HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** A condition that needs no index, and holds at least for this value. Only JSON documents can differ. */
+    String filter(Optional<String> logged) {
+        if (logged.isEmpty() || kind == Kind.JSON) {
+            return SqlText.identifier(name) + (logged.isEmpty() ? " IS NULL" : " IS NOT NULL");
+        }
+        return switch (kind) {
+            case BYTES -> expression() + " = '" + selectedBytes(logged.get()) + "'";
+            case TEMPORAL -> expression() + " = " + SqlText.quoteWithEscapes(logged.get());
+            default -> condition(logged.get());
         };
     }
 
@@ -130,7 +175,8 @@ record Column(int index, String name, String type, Kind kind, int size, String c
                     case INTEGER, DECIMAL -> new BigDecimal(logged).compareTo(new BigDecimal(other)) == 0;
                     case FLOATING -> logged.equals(floating(Double.parseDouble(other)));
                     case JSON -> areEqualDocuments(logged, other);
-                    case TEMPORAL, BYTES -> false;
+                    case BYTES -> other.startsWith(DIGEST_PREFIX) && other.equals(selectedBytes(logged));
+                    case TEMPORAL -> false;
                 };
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.adapters.mysql.rewind;
 
-import io.quorate.adapters.mysql.rewind.TableChanges.History;
+import io.quorate.adapters.mysql.rewind.ChangedRows.History;
 import io.quorate.model.rewind.Reversal.TableEffect;
 import java.math.BigInteger;
 import java.nio.charset.Charset;
@@ -52,7 +52,10 @@ final class RowText {
             RowValues row = history.before().or(history::after).orElseThrow();
             return (before == null ? "delete " : "restore ") + describe(row, row.loggedColumns());
         }
-        List<Column> changed = before.differencesFrom(after);
+        List<Column> differences = before.differencesFrom(after);
+        List<Column> changed = table.columns().stream()
+                .filter(column -> after.image().isPartial(column.index()) || differences.contains(column))
+                .toList();
         return "change " + describe(after, table.key()) + " from " + describe(after, changed) + " back to "
                 + describe(before, changed);
     }
@@ -62,7 +65,7 @@ final class RowText {
                 .map(column -> column.name() + "="
                         + row.text(column)
                                 .map(text -> shorten(value(column, text)))
-                                .orElse("NULL"))
+                                .orElse(row.image().isPartial(column.index()) ? "…" : "NULL"))
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A logged row, with the text of each stored column.
@@ -19,10 +20,21 @@ import java.util.stream.Collectors;
  */
 record RowValues(TableDefinition table, RowImage image, Map<Integer, String> texts) {
 
+    private static final int MAX_DELETED_BYTES = 1 << 20;
+
     static RowValues of(TableDefinition table, RowImage image) throws IrreversibleException {
         Map<Integer, String> texts = new HashMap<>();
         for (Column column : table.columns()) {
             if (!image.has(column.index())) {
+                if (image.isPartial(column.index())) {
+                    if (table.key().isEmpty()) {
+                        throw new IrreversibleException(
+                                Code.PARTIAL_JSON,
+                                table.map().name()
+                                        + " has no key, and a partial JSON update (binlog_row_value_options)");
+                    }
+                    continue;
+                }
                 if (column.isGenerated() && !table.key().contains(column)) {
                     continue;
                 }
@@ -61,13 +73,46 @@ record RowValues(TableDefinition table, RowImage image, Map<Integer, String> tex
 
     /** Selects the row with this key, and possibly one whose key is equal only by its collation. */
     String select() {
-        return table.columns().stream()
-                        .map(column -> column.expression() + " AS " + alias(column))
-                        .collect(Collectors.joining(", ", "SELECT ", " FROM "))
-                + table.quotedName()
+        return selectFrom(table)
                 + table.key().stream()
                         .map(column -> column.condition(text(column).orElseThrow()))
                         .collect(Collectors.joining(" AND ", " WHERE ", ""));
+    }
+
+    /** A query without a condition, whose rows can be compared with logged ones. */
+    static String selectFrom(TableDefinition table) {
+        return table.columns().stream()
+                        .map(column -> column.expression() + " AS " + alias(column))
+                        .collect(Collectors.joining(", ", "SELECT ", " FROM "))
+                + table.quotedName();
+    }
+
+    /** Tells the rows of a table without a key apart. */
+    List<Optional<String>> content() {
+        return givenColumns().map(this::text).toList();
+    }
+
+    /** Holds for every row with this content. */
+    String filter() {
+        return Stream.concat(Stream.of("TRUE"), givenColumns().map(column -> column.filter(text(column))))
+                .collect(Collectors.joining(" AND ", "(", ")"));
+    }
+
+    private Stream<Column> givenColumns() {
+        return table.columns().stream().filter(column -> !column.isGenerated());
+    }
+
+    /** Whether the log has only the edits of a JSON column, so that this row stands for any value there. */
+    boolean isPartial() {
+        return table.columns().stream().anyMatch(column -> image.isPartial(column.index()));
+    }
+
+    /** With a key, the server needs no large value to find the row. */
+    RowImage imageToDelete() {
+        return table.key().isEmpty()
+                ? image
+                : image.without(index -> image.sizeOf(index) > MAX_DELETED_BYTES
+                        && table.key().stream().noneMatch(column -> column.index() == index));
     }
 
     private static String alias(Column column) {
@@ -77,6 +122,12 @@ record RowValues(TableDefinition table, RowImage image, Map<Integer, String> tex
     /** @param selected a result of {@link #select} */
     boolean hasKeyOf(Row selected) {
         return differences(table.key(), column -> selected.text(alias(column))).isEmpty();
+    }
+
+    /** Stops at the first difference, unlike {@link #differencesFrom(Row)}. */
+    boolean matches(Row selected) {
+        return table.columns().stream()
+                .allMatch(column -> !image.has(column.index()) || isEqual(column, selected.text(alias(column))));
     }
 
     List<Column> differencesFrom(Row selected) {
@@ -93,14 +144,14 @@ record RowValues(TableDefinition table, RowImage image, Map<Integer, String> tex
 
     private List<Column> differences(List<Column> columns, Function<Column, Optional<String>> others) {
         return columns.stream()
-                .filter(column -> {
-                    Optional<String> own = text(column);
-                    Optional<String> other = others.apply(column);
-                    if (own.isEmpty() || other.isEmpty()) {
-                        return own.isPresent() || other.isPresent();
-                    }
-                    return !column.areEqual(own.get(), other.get());
-                })
+                .filter(column -> !isEqual(column, others.apply(column)))
                 .toList();
+    }
+
+    private boolean isEqual(Column column, Optional<String> other) {
+        Optional<String> own = text(column);
+        return own.isEmpty() || other.isEmpty()
+                ? own.isEmpty() && other.isEmpty()
+                : column.areEqual(own.get(), other.get());
     }
 }

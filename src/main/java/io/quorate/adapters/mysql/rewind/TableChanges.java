@@ -5,42 +5,35 @@ import io.quorate.adapters.mysql.binlog.RowChange;
 import io.quorate.adapters.mysql.binlog.RowImage;
 import io.quorate.adapters.mysql.binlog.RowStatements;
 import io.quorate.adapters.mysql.binlog.TableMap;
-import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.rewind.ChangedRows.History;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.model.rewind.Irreversible.Code;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The net effect of the errant transactions on one table. Not thread-safe. */
+/** The effect of the errant transactions on one table. Not thread-safe. */
 final class TableChanges {
 
-    private static final int ROWS_PER_ROUND_TRIP = 100;
-
-    /**
-     * The states of one primary key. A state is empty if there is no such row.
-     *
-     * @param sample any row with that key
-     */
-    record History(RowValues sample, Optional<RowValues> before, Optional<RowValues> after) {}
+    /** A delete or an update, which foreign keys may have passed on to other rows. */
+    record Removal(RowValues before, Optional<RowValues> after, boolean logsCascades) {}
 
     private final TableDefinition table;
-    private final Map<List<String>, History> histories = new LinkedHashMap<>();
-    private final Set<String> updatedColumns = new HashSet<>();
-    private boolean hasDeletes;
-    private boolean hasUnloggedChange;
+    private final ChangedRows rows;
+    private final List<Removal> removals = new ArrayList<>();
 
     private TableChanges(TableDefinition table) {
         this.table = table;
+        this.rows = table.key().isEmpty()
+                ? new KeylessRows(table)
+                : new KeyedRows(table.map().name());
     }
 
-    /** Throws unless every table can be rewound. Does not read the rows. */
+    /** Throws unless every table can be rewound. Does not compare the rows. */
     static List<TableChanges> of(Session session, List<RowChange> changes) throws SQLException, IrreversibleException {
         Map<TableMap.Name, TableChanges> tables = new LinkedHashMap<>();
         for (RowChange change : changes) {
@@ -52,12 +45,15 @@ final class TableChanges {
             table.add(change);
         }
         List<TableChanges> all = List.copyOf(tables.values());
-        Cascades.requireNone(session, all);
+        Cascades.requireNoneUnlogged(session, all);
         for (TableChanges table : all) {
-            if (table.hasUnloggedChange) {
+            if (table.rows.hasUnloggedChange()) {
                 throw new IrreversibleException(
                         Code.ROW_DIFFERS,
                         "a row of " + table.name() + " was changed without the binary log between two errant changes");
+            }
+            if (table.rows instanceof KeylessRows keyless) {
+                keyless.requireSmallEnough(session);
             }
         }
         return all;
@@ -70,104 +66,56 @@ final class TableChanges {
         Optional<RowValues> before = values(change.before());
         Optional<RowValues> after = values(change.after());
         if (before.isPresent()) {
-            advance(before.get(), before, Optional.empty());
-            hasDeletes |= after.isEmpty();
+            rows.remove(before.get());
+            removals.add(new Removal(before.get(), after, change.logsCascades()));
         }
-        if (after.isPresent()) {
-            advance(after.get(), Optional.empty(), after);
-            before.ifPresent(
-                    row -> row.differencesFrom(after.get()).forEach(column -> updatedColumns.add(column.name())));
-        }
+        after.ifPresent(rows::add);
     }
 
     private Optional<RowValues> values(Optional<RowImage> image) throws IrreversibleException {
         return image.isEmpty() ? Optional.empty() : Optional.of(RowValues.of(table, image.get()));
     }
 
-    private void advance(RowValues row, Optional<RowValues> from, Optional<RowValues> to) {
-        History history = histories.getOrDefault(row.key(), new History(row, from, from));
-        hasUnloggedChange |= !areEqual(history.after(), from);
-        histories.put(row.key(), new History(row, history.before(), to));
-    }
-
-    private static boolean areEqual(Optional<RowValues> first, Optional<RowValues> second) {
-        if (first.isEmpty() || second.isEmpty()) {
-            return first.isEmpty() && second.isEmpty();
-        }
-        return first.get().differencesFrom(second.get()).isEmpty();
-    }
-
     TableMap.Name name() {
         return table.map().name();
     }
 
-    boolean hasDeletes() {
-        return hasDeletes;
+    List<Removal> removals() {
+        return removals;
     }
 
-    boolean hasUpdates() {
-        return !updatedColumns.isEmpty();
-    }
-
-    /** True for a generated column, whose values may not be logged. */
-    boolean mayHaveUpdated(String column) {
-        return hasUpdates()
-                && (updatedColumns.stream().anyMatch(column::equalsIgnoreCase)
-                        || table.columns().stream()
-                                .filter(stored -> !stored.isGenerated())
-                                .map(Column::name)
-                                .noneMatch(column::equalsIgnoreCase));
-    }
-
-    /** The keys whose rows the rewind changes. */
     List<History> netChanges() {
-        return histories.values().stream()
-                .filter(history -> !areEqual(history.before(), history.after()))
-                .toList();
+        return rows.netChanges();
     }
 
     List<String> undoStatements(RowStatements builder) {
         List<History> changes = netChanges();
-        List<String> statements = new ArrayList<>(builder.delete(table.map(), images(changes, History::after)));
-        statements.addAll(builder.insert(table.map(), images(changes, History::before)));
-        return statements;
-    }
-
-    private static List<RowImage> images(List<History> changes, Function<History, Optional<RowValues>> state) {
-        return changes.stream()
-                .flatMap(history -> state.apply(history).stream())
+        List<RowImage> later = changes.stream()
+                .flatMap(row -> row.after().stream())
+                .map(RowValues::imageToDelete)
+                .toList();
+        List<RowImage> earlier = changes.stream()
+                .flatMap(row -> row.before().stream())
                 .map(RowValues::image)
+                .toList();
+        return Stream.concat(builder.delete(table.map(), later).stream(), builder.insert(table.map(), earlier).stream())
                 .toList();
     }
 
-    /** Reads the rows, and describes the first one that is not in the given state. The session's time zone must be UTC. */
-    Optional<String> findDifference(Session session, Function<History, Optional<RowValues>> state) throws SQLException {
-        List<History> all = List.copyOf(histories.values());
-        for (int first = 0; first < all.size(); first += ROWS_PER_ROUND_TRIP) {
-            List<History> batch = all.subList(first, Math.min(all.size(), first + ROWS_PER_ROUND_TRIP));
-            List<List<Row>> results = session.queryAll(
-                    batch.stream().map(history -> history.sample().select()).toList());
-            for (int i = 0; i < batch.size(); i++) {
-                Optional<Row> found = results.get(i).stream()
-                        .filter(batch.get(i).sample()::hasKeyOf)
-                        .findFirst();
-                Optional<String> difference = describeDifference(state.apply(batch.get(i)), found);
-                if (difference.isPresent()) {
-                    return difference;
-                }
-            }
-        }
-        return Optional.empty();
+    /** The length of the longest JSON document that a comparison selects. */
+    int longestDocument() {
+        return netChanges().stream()
+                .flatMap(history -> Stream.concat(history.before().stream(), history.after().stream()))
+                .flatMap(row -> table.columns().stream()
+                        .filter(column -> column.kind() == Column.Kind.JSON)
+                        .flatMap(column -> row.text(column).stream()))
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
     }
 
-    private Optional<String> describeDifference(Optional<RowValues> expected, Optional<Row> found) {
-        if (expected.isEmpty()) {
-            return found.map(row -> name() + " has a row that should be absent");
-        }
-        return found.isEmpty()
-                ? Optional.of(name() + " lacks a row")
-                : expected.get().differencesFrom(found.get()).stream()
-                        .findFirst()
-                        .map(column -> "a row of " + name() + " has another value in the column " + column.name());
+    /** The session's time zone must be UTC. */
+    RowState read(Session session) throws SQLException, IrreversibleException {
+        return rows.read(session);
     }
 }

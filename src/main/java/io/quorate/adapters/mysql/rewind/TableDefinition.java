@@ -8,14 +8,18 @@ import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.model.rewind.Irreversible.Code;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * An InnoDB table with a primary key, as the server describes it now.
+ * An InnoDB table, as the server describes it now.
  *
  * @param columns without the virtual ones, which store nothing
+ * @param key the primary key, or a unique key without NULLs; empty if the table has neither
  */
 record TableDefinition(TableMap map, List<Column> columns, List<Column> key) {
 
@@ -32,10 +36,11 @@ record TableDefinition(TableMap map, List<Column> columns, List<Column> key) {
         List<List<Row>> results = session.queryAll(List.of(
                 "SELECT table_type AS type, engine AS engine FROM information_schema.tables" + filter,
                 "SELECT column_name AS name, data_type AS data_type, column_type AS type, character_set_name AS charset,"
-                        + " character_octet_length AS bytes, extra AS extra FROM information_schema.columns" + filter
+                        + " character_octet_length AS bytes, extra AS extra, is_nullable AS nullable FROM information_schema.columns"
+                        + filter
                         + " ORDER BY ordinal_position",
-                "SELECT column_name AS name FROM information_schema.statistics" + filter
-                        + " AND index_name = 'PRIMARY' ORDER BY seq_in_index"));
+                "SELECT index_name AS name, column_name AS part FROM information_schema.statistics" + filter
+                        + " AND non_unique = 0 ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index"));
         requirePlainInnoDb(name, results.get(0));
         List<Row> columnRows = results.get(1);
         if (columnRows.size() != map.columnCount()) {
@@ -48,13 +53,25 @@ record TableDefinition(TableMap map, List<Column> columns, List<Column> key) {
                 columns.add(Column.of(i, column));
             }
         }
-        List<Column> key = results.get(2).stream()
-                .flatMap(part -> columns.stream().filter(column -> column.name().equals(part.textOrEmpty("name"))))
-                .toList();
-        if (key.isEmpty() || key.size() != results.get(2).size()) {
-            throw unsuitable(name, "has no primary key");
+        return new TableDefinition(map, columns, findKey(results.get(2), columns, columnRows));
+    }
+
+    private static List<Column> findKey(List<Row> uniqueParts, List<Column> columns, List<Row> columnRows) {
+        Map<String, List<Row>> indexes = uniqueParts.stream()
+                .collect(Collectors.groupingBy(
+                        part -> part.textOrEmpty("name"), LinkedHashMap::new, Collectors.toList()));
+        for (Map.Entry<String, List<Row>> index : indexes.entrySet()) {
+            List<Column> key = index.getValue().stream()
+                    .flatMap(part ->
+                            columns.stream().filter(column -> column.name().equals(part.textOrEmpty("part"))))
+                    .filter(column -> !columnRows.get(column.index()).isYes("nullable"))
+                    .filter(column -> !column.isGenerated() || index.getKey().equals("PRIMARY"))
+                    .toList();
+            if (key.size() == index.getValue().size()) {
+                return key;
+            }
         }
-        return new TableDefinition(map, columns, key);
+        return List.of();
     }
 
     private static void requirePlainInnoDb(TableMap.Name name, List<Row> tables) throws IrreversibleException {

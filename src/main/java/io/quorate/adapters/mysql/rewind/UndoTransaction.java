@@ -3,7 +3,6 @@ package io.quorate.adapters.mysql.rewind;
 import io.quorate.adapters.mysql.binlog.BinlogTail;
 import io.quorate.adapters.mysql.binlog.IrreversibleException;
 import io.quorate.adapters.mysql.binlog.RowStatements;
-import io.quorate.adapters.mysql.rewind.TableChanges.History;
 import io.quorate.adapters.mysql.sql.Cleanup;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
@@ -11,10 +10,10 @@ import io.quorate.adapters.mysql.sql.SessionRunner.SessionCallback;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal.TableEffect;
+import io.quorate.model.rewind.RewindTarget;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Undoes the row changes of a binary log's tail on one session. */
 public final class UndoTransaction {
@@ -36,13 +35,20 @@ public final class UndoTransaction {
         this.tables = TableChanges.of(session, tail.changes());
     }
 
-    /** Makes the checks that change nothing. Returns false if the rows have their earlier values already. */
-    public boolean check() throws SQLException, IrreversibleException {
+    /**
+     * @param isUndone whether the rows provably have their earlier values already
+     * @param keylessBalance see {@link RewindTarget}
+     */
+    public record Checked(boolean isUndone, long keylessBalance) {}
+
+    /** Makes the checks that change nothing. */
+    public Checked check() throws SQLException, IrreversibleException {
         long packetLimit = Row.parse(Row.firstOf(session.query("SELECT @@max_allowed_packet"))
                         .orElse(""))
                 .orElse(0);
         for (TableChanges table : tables) {
-            if (table.undoStatements(builder).stream().anyMatch(sql -> sql.length() + PACKET_MARGIN > packetLimit)) {
+            if (table.undoStatements(builder).stream().anyMatch(sql -> sql.length() + PACKET_MARGIN > packetLimit)
+                    || table.longestDocument() > packetLimit / 2) {
                 throw new IrreversibleException(
                         Code.TOO_LARGE, "a row of " + table.name() + " is too large for max_allowed_packet");
             }
@@ -50,7 +56,8 @@ public final class UndoTransaction {
         session.query("SET @quorate_time_zone = @@session.time_zone");
         session.query("SET SESSION time_zone = '+00:00'");
         try (Cleanup unused = new Cleanup(session, "SET SESSION time_zone = @quorate_time_zone")) {
-            return needsUndo();
+            RowState state = readMatchingRows();
+            return new Checked(state.differenceFromAfter().isPresent(), state.balance());
         }
     }
 
@@ -64,9 +71,11 @@ public final class UndoTransaction {
     /**
      * The caller must close the session afterwards, which also rolls back after an exception.
      *
+     * @param keylessBalance from the check before the first attempt
      * @param isUnchanged whether the server still has the GTID set that was checked
      */
-    public void run(SessionCallback<Boolean> isUnchanged) throws SQLException, IrreversibleException {
+    public void run(long keylessBalance, SessionCallback<Boolean> isUnchanged)
+            throws SQLException, IrreversibleException {
         session.query("SET SESSION sql_log_bin = 0, foreign_key_checks = 0, time_zone = '+00:00',"
                 + " lock_wait_timeout = 5, innodb_lock_wait_timeout = 5");
         session.query(builder.setUp());
@@ -76,11 +85,12 @@ public final class UndoTransaction {
         // Locks the rows that are read. A locking clause would need a privilege to write.
         session.query("SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE");
         session.query("BEGIN");
-        if (needsUndo()) {
+        RowState state = readMatchingRows();
+        if (needsUndo(state, keylessBalance)) {
             for (TableChanges table : tables) {
                 undo(table);
             }
-            Optional<String> difference = findDifference(History::before);
+            Optional<String> difference = readRows().differenceFromUndoOf(state);
             if (difference.isPresent()) {
                 throw new IrreversibleException(
                         Code.ROW_DIFFERS, "the undo was rolled back, because afterwards " + difference.get());
@@ -94,24 +104,37 @@ public final class UndoTransaction {
         session.query("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
     }
 
-    /** False if an earlier attempt has undone all rows. */
-    private boolean needsUndo() throws SQLException, IrreversibleException {
-        Optional<String> difference = findDifference(History::after);
-        if (difference.isPresent() && findDifference(History::before).isPresent()) {
-            throw new IrreversibleException(
-                    Code.ROW_DIFFERS, "its rows do not match its binary log: " + difference.get());
+    /** False if an earlier attempt has undone all rows. Equal rows in a table without a key can fit both states. */
+    private static boolean needsUndo(RowState state, long keylessBalance) throws IrreversibleException {
+        if (state.differenceFromAfter().isPresent()
+                || state.differenceFromBefore().isPresent()) {
+            return state.differenceFromAfter().isEmpty();
         }
-        return difference.isEmpty();
+        if (state.balance() != keylessBalance && state.balanceBeforeUndo() != keylessBalance) {
+            throw new IrreversibleException(Code.ROW_DIFFERS, "a table without a key has changed since it was checked");
+        }
+        return state.balance() == keylessBalance;
     }
 
-    private Optional<String> findDifference(Function<History, Optional<RowValues>> state) throws SQLException {
-        for (TableChanges table : tables) {
-            Optional<String> difference = table.findDifference(session, state);
-            if (difference.isPresent()) {
-                return difference;
-            }
+    /** Throws unless the rows fit the state after the errant transactions, or the state before them. */
+    private RowState readMatchingRows() throws SQLException, IrreversibleException {
+        RowState state = readRows();
+        if (state.differenceFromAfter().isPresent()
+                && state.differenceFromBefore().isPresent()) {
+            throw new IrreversibleException(
+                    Code.ROW_DIFFERS,
+                    "its rows do not match its binary log: "
+                            + state.differenceFromAfter().get());
         }
-        return Optional.empty();
+        return state;
+    }
+
+    private RowState readRows() throws SQLException, IrreversibleException {
+        RowState state = RowState.NO_ROWS;
+        for (TableChanges table : tables) {
+            state = state.and(table.read(session));
+        }
+        return state;
     }
 
     /** The server's message is dropped, because it can quote a row. */

@@ -55,8 +55,7 @@ record RandomColumn(String type, @Nullable String keyPart, Supplier<String> valu
                 choices::set,
                 choices::geometry,
                 () -> new RandomColumn("YEAR", "", () -> choices.of("0", "1901", "2000", "2155")),
-                () -> new RandomColumn(
-                        "JSON", null, () -> choices.json(server.distribution().isMariaDb()))));
+                () -> json(random, server)));
         if (server.distribution().isMariaDb()) {
             types.add(choices::mariaDbOnly);
         }
@@ -65,6 +64,13 @@ record RandomColumn(String type, @Nullable String keyPart, Supplier<String> valu
             types.add(() -> new RandomColumn("VECTOR(2)", null, () -> parser + "('[" + random.nextFloat() + ",0]')"));
         }
         return types.get(random.nextInt(types.size())).get();
+    }
+
+    static RandomColumn json(Random random, SandboxServer server) {
+        return new RandomColumn(
+                "JSON",
+                null,
+                () -> new Choices(random).json(server.distribution().isMariaDb()));
     }
 
     private record Choices(Random random) {

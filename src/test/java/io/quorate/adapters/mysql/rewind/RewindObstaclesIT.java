@@ -29,8 +29,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a rewind refuses, and how it continues after an interruption, on real servers. */
+/** What a rewind undoes and refuses, and how it continues after an interruption, on real servers. */
 @ParameterizedClass
 @MethodSource("io.quorate.adapters.mysql.rewind.RewindPropertyIT#versions")
 @SuppressWarnings("NullAway") // JUnit sets the fields.
@@ -66,7 +67,10 @@ class RewindObstaclesIT {
                 "CREATE TABLE child (id INT PRIMARY KEY, u INT, FOREIGN KEY (u) REFERENCES t (u)"
                         + " ON UPDATE CASCADE ON DELETE SET NULL)",
                 "INSERT INTO child VALUES (1, 1)",
-                "CREATE TABLE keyless (id INT NOT NULL UNIQUE)",
+                "CREATE TABLE only_unique (id INT NOT NULL UNIQUE, note TEXT)",
+                "CREATE TABLE keyless (n INT, note TEXT, doc JSON)",
+                "INSERT INTO keyless (n, note) VALUES (1, 'a'), (1, 'a'), (1, 'A'), (1, 'a ')",
+                "CREATE TRIGGER note AFTER INSERT ON only_unique FOR EACH ROW INSERT INTO keyless (n, note) VALUES (1, 'a')",
                 "CREATE TABLE old (id INT PRIMARY KEY) ENGINE = MyISAM",
                 "CREATE TABLE plain (id INT PRIMARY KEY, u INT UNIQUE)",
                 "INSERT INTO plain VALUES (1, 1), (2, 2)");
@@ -98,14 +102,11 @@ class RewindObstaclesIT {
             XA | XA START 'x'; INSERT INTO plain VALUES (3, 3); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'
             PARTIAL_IMAGE | SET binlog_row_image = MINIMAL; UPDATE plain SET u = 9 WHERE id = 1; SET binlog_row_image = FULL
             PARTIAL_IMAGE | SET binlog_row_image = NOBLOB; UPDATE t SET id = 9 WHERE id = 2; SET binlog_row_image = FULL
-            TABLE | INSERT INTO keyless VALUES (1)
+            ROW_DIFFERS | UPDATE keyless SET n = 2; SET sql_log_bin = 0; DELETE FROM keyless LIMIT 1; SET sql_log_bin = 1
             TABLE | INSERT INTO old VALUES (1)
             TABLE | INSERT INTO mysql.time_zone_name VALUES (UUID(), 1)
             TABLE | INSERT INTO plain VALUES (3, 3); SET sql_log_bin = 0; ALTER TABLE plain ADD x INT; SET sql_log_bin = 1
             TABLE | INSERT INTO plain VALUES (3, 3); SET sql_log_bin = 0; ALTER TABLE plain MODIFY u TEXT(9), DROP KEY u; SET sql_log_bin = 1
-            CASCADE | DELETE FROM t WHERE id = 1
-            CASCADE | UPDATE t SET u = 7 WHERE id = 1
-            CASCADE | REPLACE INTO t VALUES (1, 1, 'new', NULL)
             ROW_DIFFERS | UPDATE t SET note = 'a'; SET sql_log_bin = 0; UPDATE t SET note = 'A'; SET sql_log_bin = 1
             ROW_DIFFERS | DELETE FROM plain; SET sql_log_bin = 0; INSERT INTO plain VALUES (1, 5); SET sql_log_bin = 1
             ROW_DIFFERS | UPDATE t SET note = 'a'; SET sql_log_bin = 0; UPDATE t SET note = 'b'; SET sql_log_bin = 1; UPDATE t SET note = 'c'
@@ -119,6 +120,74 @@ class RewindObstaclesIT {
         assertRefused(code);
     }
 
+    private void assertRewinds(String script) throws Exception {
+        Map<String, List<String>> rows = server.checksums();
+        run(script);
+
+        assertThat(server.rewindTo(common)).isEmpty();
+
+        assertThat(server.checksums()).isEqualTo(rows);
+        assertThat(server.executed()).isEqualTo(common);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO only_unique VALUES (1, 'x'), (2, 'x'); UPDATE only_unique SET id = 3 WHERE id = 1",
+                "INSERT INTO keyless (n, note) VALUES (1, 'a'), (1, 'A'), (NULL, NULL)",
+                "DELETE FROM keyless LIMIT 1",
+                "UPDATE keyless SET note = 'A'",
+                "INSERT INTO t (id, note) VALUES (3, REPEAT('x', 10000000))",
+                "INSERT INTO t (id, note) VALUES (3, REPEAT('x', 15000000))",
+                "DELETE FROM t WHERE id = 2",
+                "UPDATE t SET u = 7 WHERE id = 2",
+                "INSERT INTO t (id) VALUES (3); DELETE FROM t WHERE id = 3; DELETE FROM child"
+            })
+    void rewindsExactly(String script) throws Exception {
+        assertRewinds(script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM t WHERE id = 1",
+                "UPDATE t SET u = 7 WHERE id = 1",
+                "UPDATE t SET u = 7 WHERE id = 1; DELETE FROM child",
+                "UPDATE t SET u = 7 WHERE id = 1; UPDATE t SET u = 8 WHERE id = 1",
+                "REPLACE INTO t VALUES (1, 1, 'new', NULL)"
+            })
+    void aCascadeIsUndoneOnlyIfTheLogHasItsRows(String script) throws Exception {
+        if (server.logsCascades()) {
+            assertRewinds(script);
+        } else {
+            run(script);
+            assertRefused(Code.CASCADE);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO keyless (n, note) VALUES (1, 'a')", "DELETE FROM keyless LIMIT 1"})
+    void oneOfSeveralEqualRowsIsUndoneOnlyOnce(String script) throws Exception {
+        Map<String, List<String>> rows = server.checksums();
+        run(script);
+        Reversal first = (Reversal) server.assess(common);
+        assertThat(rewinding.undo(first)).isEmpty();
+
+        Reversal second = (Reversal) server.assess(common);
+        assertThat(rewinding.undo(second.withTarget(first.target()))).isEmpty();
+
+        assertThat(second.target().keylessBalance()).isNotEqualTo(first.target().keylessBalance());
+        assertThat(server.checksums()).isEqualTo(rows);
+    }
+
+    @Test
+    void refusesALongSearchInATableWithoutAKey() throws Exception {
+        run("INSERT INTO keyless (n) WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 125)"
+                + " SELECT 1000 * a.i + b.i FROM s a, s b");
+
+        assertRefused(Code.TOO_LARGE);
+    }
+
     /** The cases for the running server's flavour and version. */
     static List<Named<ThrowingConsumer<RewindObstaclesIT>>> features() {
         if (server.isMariaDb()) {
@@ -126,23 +195,30 @@ class RewindObstaclesIT {
                     mariaDbCase(Code.TABLE, "note TEXT) WITH SYSTEM VERSIONING", "log_bin_compress = 0"),
                     mariaDbCase(Code.TABLE, "note TEXT UNIQUE)", "log_bin_compress = 0"),
                     mariaDbCase(Code.COLUMN_TYPE, "note TEXT COMPRESSED)", "log_bin_compress = 0"),
-                    mariaDbCase(Code.UNKNOWN_EVENT, "note TEXT)", "log_bin_compress = 1"),
+                    Named.of(
+                            "compressed events",
+                            test -> test.assertRewinds("SET GLOBAL log_bin_compress = 1;"
+                                    + " UPDATE t SET note = REPEAT('x', 999); SET GLOBAL log_bin_compress = 0")),
                     mariaDbCase(Code.SERVER, "note TEXT)", "slave_run_triggers_for_rbr = YES"));
         }
         List<Named<ThrowingConsumer<RewindObstaclesIT>>> cases = new ArrayList<>();
-        cases.add(Named.of("a partial JSON update", RewindObstaclesIT::assertPartialJsonRefused));
+        cases.add(Named.of("a partial JSON update", test -> test.assertRewinds(partialUpdate("t"))));
+        cases.add(Named.of("a partial JSON update without a key", RewindObstaclesIT::assertPartialJsonRefused));
         if (server.server.version() >= 80_016) {
             cases.add(Named.of("a partial revoke", RewindObstaclesIT::assertHiddenSchemaRefused));
         }
         if (server.server.version() >= 80_020) {
-            cases.add(Named.of("a compressed transaction", RewindObstaclesIT::assertCompressionRefused));
+            cases.add(Named.of(
+                    "a compressed transaction",
+                    test -> test.assertRewinds("SET binlog_transaction_compression = 1;"
+                            + " UPDATE t SET note = REPEAT('x', 999); SET binlog_transaction_compression = 0")));
         }
         return cases;
     }
 
     @ParameterizedTest
     @MethodSource("features")
-    void refusesTheFeaturesOfOneFlavour(ThrowingConsumer<RewindObstaclesIT> check) throws Throwable {
+    void handlesTheFeaturesOfOneFlavour(ThrowingConsumer<RewindObstaclesIT> check) throws Throwable {
         check.accept(this);
     }
 
@@ -160,16 +236,14 @@ class RewindObstaclesIT {
         });
     }
 
-    private void assertPartialJsonRefused() throws Exception {
-        run("SET binlog_row_value_options = PARTIAL_JSON; UPDATE t SET doc = JSON_SET(doc, '$.b', 2);"
-                + " SET binlog_row_value_options = ''");
-        assertRefused(Code.PARTIAL_JSON);
+    private static String partialUpdate(String table) {
+        return "SET binlog_row_value_options = PARTIAL_JSON; UPDATE " + table + " SET doc = JSON_SET(doc, '$.b', 2);"
+                + " SET binlog_row_value_options = ''";
     }
 
-    private void assertCompressionRefused() throws Exception {
-        run("SET binlog_transaction_compression = 1; UPDATE t SET note = REPEAT('x', 999);"
-                + " SET binlog_transaction_compression = 0");
-        assertRefused(Code.UNKNOWN_EVENT);
+    private void assertPartialJsonRefused() throws Exception {
+        run("INSERT INTO keyless (doc) SELECT doc FROM t; " + partialUpdate("keyless"));
+        assertRefused(Code.PARTIAL_JSON);
     }
 
     private void assertHiddenSchemaRefused() throws Exception {

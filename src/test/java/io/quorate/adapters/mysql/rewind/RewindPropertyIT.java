@@ -65,6 +65,7 @@ class RewindPropertyIT {
         BinlogCoordinates commonEnd = server.gateway.readBinlogEnd().orElseThrow();
         List<BinlogCoordinates> hints = new ArrayList<>(List.of(commonEnd));
         for (int left = random.nextInt(4); left >= 0 || server.executed().equals(common); left--) {
+            server.execute(schema.logFormat());
             commit(server, schema.transaction());
             hints.add(server.gateway.readBinlogEnd().orElseThrow());
             if (left < -3) {
@@ -87,7 +88,7 @@ class RewindPropertyIT {
         Optional<Irreversible> obstacle = server.rewindTo(common);
 
         if (obstacle.isPresent()) {
-            assertThat(obstacle.get().code() == Code.CASCADE && schema.hasCascades())
+            assertThat(obstacle.get().code() == Code.CASCADE && schema.hasCascades() && !server.logsCascades())
                     .as("%s in %s", obstacle.get(), schema.definitions())
                     .isTrue();
         }

@@ -74,6 +74,10 @@ final class RewoundServer implements AutoCloseable {
         return server.distribution().isMariaDb();
     }
 
+    boolean logsCascades() {
+        return !isMariaDb() && server.version() >= 90_600;
+    }
+
     /** Makes the server writable, and gives the application an empty schema. */
     void reset() throws SQLException {
         execute("SET GLOBAL read_only = 0", "DROP DATABASE IF EXISTS app", "CREATE DATABASE app", "USE app");

@@ -35,9 +35,22 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
         if (!planned.server().binaryLog().canBeIntermediateSource()) {
             return refuse("it does not log replicated transactions, which may follow the errant ones");
         }
+        if (mayRepeatUndo(reversal)) {
+            return refuse("an earlier rewind may have changed a table without a key");
+        }
         return reversal.isUndone() && !wasUndoSent(reversal)
                 ? refuse("its rows do not match its binary log")
                 : Optional.empty();
+    }
+
+    /** A new request replaces the record that tells whether one of several equal rows has been undone. */
+    private boolean mayRepeatUndo(Reversal reversal) {
+        return erasure.earlierAttempt().isEmpty()
+                && !reversal.isUndone()
+                && PendingCopy.inTags(planned.member().annotations().tags())
+                        .flatMap(record -> record.request().rewind())
+                        .filter(earlier -> earlier.keylessBalance() != reversal.target().keylessBalance())
+                        .isPresent();
     }
 
     /** Only an earlier attempt explains rows that have their earlier values. That attempt has found them with the later ones. */

@@ -217,7 +217,12 @@ public record PendingCopy(
             fields.put("sourceStarted", source.startedAt());
         });
         fields.put("principal", request.principal());
-        request.rewind().ifPresent(target -> fields.put("resetFile", target.resetFileNumber()));
+        request.rewind().ifPresent(target -> {
+            fields.put("resetFile", target.resetFileNumber());
+            if (target.keylessBalance() != 0) {
+                fields.put("keylessBalance", target.keylessBalance());
+            }
+        });
         request.ownChannel().ifPresent(channel -> {
             fields.put("hadChannel", true);
             fields.put("channel", channel.name());
@@ -276,7 +281,9 @@ public record PendingCopy(
                                 .filter(channel -> Boolean.parseBoolean(fields.get("hadChannel"))),
                         Optional.ofNullable(fields.get("resetFile"))
                                 .map(number -> new RewindTarget(
-                                        GtidSet.parse(fields.getOrDefault("baseline", "")), Long.parseLong(number)))),
+                                        GtidSet.parse(fields.getOrDefault("baseline", "")),
+                                        Long.parseLong(number),
+                                        Long.parseLong(fields.getOrDefault("keylessBalance", "0"))))),
                 donor,
                 Integer.parseInt(fields.getOrDefault("attempt", "")),
                 fields.getOrDefault("baseline", ""),
