@@ -9,7 +9,6 @@ import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +27,7 @@ public final class BinlogTail implements Predicate<RawEvent> {
     private final List<RowChange> changes = new ArrayList<>();
     private final Map<Long, TableMap> tablesById = new HashMap<>();
     private final Map<Long, RawEvent> tableMapEvents = new HashMap<>();
+    private final StreamIntegrity integrity = new StreamIntegrity();
     private GtidSet passed = OracleGtidSet.empty();
     private GtidSet collected = OracleGtidSet.empty();
     private BinlogCoordinates start = BinlogCoordinates.NONE;
@@ -35,6 +35,7 @@ public final class BinlogTail implements Predicate<RawEvent> {
     private long position;
     private long sizeInBytes;
     private boolean hasGap;
+    private boolean isComplete;
     private @Nullable RawEvent formatDescription;
     private @Nullable LoggedTransaction current;
     private @Nullable IrreversibleException failure;
@@ -48,10 +49,13 @@ public final class BinlogTail implements Predicate<RawEvent> {
     @Override
     public boolean test(RawEvent event) {
         try {
-            accept(event);
+            if (failure == null) {
+                accept(event);
+            }
         } catch (IrreversibleException e) {
             failure = e;
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
+        } catch (IOException | RuntimeException e) {
+            // The library answers malformed data with all kinds of unchecked exceptions.
             failure = new IrreversibleException(
                     Code.NOT_IN_LOG, "the binary log has a malformed event after " + file + ":" + position);
         }
@@ -59,19 +63,15 @@ public final class BinlogTail implements Predicate<RawEvent> {
     }
 
     private void accept(RawEvent event) throws IOException, IrreversibleException {
+        integrity.check(event);
         if (event.isArtificial()) {
-            if (event.type() == EventType.ROTATE) {
-                file = event.nextFile();
-                position = BinlogCopy.FIRST_EVENT_POSITION;
-            }
+            file = event.nextFile();
+            position = BinlogCopy.FIRST_EVENT_POSITION;
             return;
         }
         LoggedTransaction started = LoggedTransaction.startedBy(event).orElse(null);
         if (started != null || event.isFormatDescription()) {
             requireBetweenTransactions();
-        }
-        if ((started != null || current != null) && event.isCorrupt()) {
-            throw new IOException("wrong checksum");
         }
         if (event.isFormatDescription()) {
             formatDescription = event;
@@ -251,6 +251,7 @@ public final class BinlogTail implements Predicate<RawEvent> {
             throw new IrreversibleException(
                     Code.CHANGED, "its binary log has " + collected.toLine() + " instead of " + errant.toLine());
         }
+        isComplete = true;
     }
 
     /**
@@ -271,8 +272,11 @@ public final class BinlogTail implements Predicate<RawEvent> {
         return passed;
     }
 
-    /** In the order of the log. */
+    /** In the order of the log. Valid after {@link #requireComplete}. */
     public List<RowChange> changes() {
+        if (!isComplete) {
+            throw new IllegalStateException("the stream may lack some changes");
+        }
         return changes;
     }
 

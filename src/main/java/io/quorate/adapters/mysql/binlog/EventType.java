@@ -33,6 +33,7 @@ final class EventType {
 
     static final int MARIADB_ANNOTATE_ROWS = 160;
     static final int MARIADB_GTID = 162;
+    static final int MARIADB_GTID_LIST = 163;
     static final int MARIADB_START_ENCRYPTION = 164;
     static final int MARIADB_COMPRESSED_QUERY = 165;
     static final int MARIADB_COMPRESSED_WRITE_ROWS = 166;

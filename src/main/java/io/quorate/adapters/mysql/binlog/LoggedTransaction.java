@@ -6,6 +6,7 @@ import io.quorate.model.gtid.OracleGtidSet;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -121,6 +122,7 @@ final class LoggedTransaction {
 
     /** Formats the XID as servers do in the statements that they log. */
     private static String readXid(ByteBuffer body, int format, int globalIdLength, int branchLength) {
+        Objects.checkFromIndexSize(globalIdLength, branchLength, body.remaining());
         byte[] id = new byte[globalIdLength + branchLength];
         body.get(id);
         HexFormat hex = HexFormat.of();

@@ -91,6 +91,10 @@ public final class RawEvent {
                 || (hasChecksum && !isFormatDescription() && !endsWithItsChecksum());
     }
 
+    boolean hasUnannouncedChecksum() {
+        return !hasChecksum && endsWithItsChecksum();
+    }
+
     private boolean endsWithItsChecksum() {
         CRC32 checksum = new CRC32();
         checksum.update(bytes, 0, bytes.length - CHECKSUM_BYTES);

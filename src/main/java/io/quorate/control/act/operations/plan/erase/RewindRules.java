@@ -49,7 +49,8 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
                 && !reversal.isUndone()
                 && PendingCopy.inTags(planned.member().annotations().tags())
                         .flatMap(record -> record.request().rewind())
-                        .filter(earlier -> earlier.keylessBalance() != reversal.target().keylessBalance())
+                        .filter(earlier ->
+                                earlier.keylessBalance() != reversal.target().keylessBalance())
                         .isPresent();
     }
 
