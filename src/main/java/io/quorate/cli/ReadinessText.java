@@ -150,7 +150,8 @@ final class ReadinessText {
         }
         if (response.hasNonNull("catchUpSeconds")) {
             long seconds = response.path("catchUpSeconds").asLong();
-            lines.add("catch-up of the successor: " + (seconds == 0 ? "under 1" : "about " + seconds) + " s");
+            lines.add("catch-up of the successor: " + (seconds == 0 ? "under 1" : "unknown; it lags by " + seconds)
+                    + " s");
         }
         addSurvival(lines, response.path("survival"));
         if (!response.path("primary").isNull()) {

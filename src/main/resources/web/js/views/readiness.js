@@ -123,7 +123,7 @@ function summaryView({ state, sentence, remedy, risk, stall, warnings, lastDrill
             ["Summary", inOwnTime(sentence)],
             ["Remedy", remedy && h("code", null, remedy)],
             ["Data at risk", risk],
-            ["Catch-up", catchUpSeconds === 0 ? "Under 1 s" : catchUpSeconds && `About ${catchUpSeconds} s`],
+            ["Catch-up", catchUpSeconds === 0 ? "Under 1 s" : catchUpSeconds && `Lags by ${catchUpSeconds} s`],
             ["Hung primary", stall && `Replaced ${stallWait(stall.waitMilliseconds)}: ${stall.reason}`],
             ["Last drill", lastDrill && inOwnTime(`${lastDrill.startedAt}, job ${lastDrill.job}, ${lastDrill.sentence}`)],
         ]),

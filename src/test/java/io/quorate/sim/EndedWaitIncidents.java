@@ -54,6 +54,9 @@ final class EndedWaitIncidents {
             stage.awaitRecoveries();
         }
         sim.sleep(dice.millis(0, 2_000));
+        if (dice.oneIn(3)) {
+            primary.logStatements();
+        }
         faults.endOutage(primary.name());
         sim.sleep(REPLICAS_CUT_OFF);
     }

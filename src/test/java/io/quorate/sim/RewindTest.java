@@ -89,7 +89,7 @@ class RewindTest {
             if (!canExport) {
                 sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, "");
             }
-            addCopyHook();
+            SimCopyHook.installShipped(sim, Duration.ofSeconds(1), target -> {});
             sim.addCluster("db1", "db2", "db3", "db4");
             oldPrimary = sim.server("db1");
             sim.addLoad(Duration.ofMillis(100));
@@ -111,16 +111,6 @@ class RewindTest {
 
     private void afterFailover(String durability, String onReturn, Runnable script) {
         afterFailover(durability, onReturn, () -> {}, script);
-    }
-
-    private void addCopyHook() {
-        sim.configure(HookKeys.COPY_PROCESSES, List.of(HookDefinition.ofPlainString("copy")));
-        sim.hooks().set(HookPoint.COPY, SimCloning.CLONE_TIME, values -> {
-            DataCopy copy = (DataCopy) values;
-            SimCloning.restore(
-                    sim.network().server(copy.target()), sim.network().server(copy.donor()));
-            return true;
-        });
     }
 
     private void restartOldPrimary() {

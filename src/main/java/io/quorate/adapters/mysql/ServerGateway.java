@@ -145,6 +145,10 @@ public interface ServerGateway extends AutoCloseable {
 
     Rewinding rewinding();
 
+    default Schemas schemas() {
+        return Schemas.NONE;
+    }
+
     ServerLifecycle lifecycle();
 
     /** Closes the connection; the next call reconnects. Never throws, and blocks only briefly. */

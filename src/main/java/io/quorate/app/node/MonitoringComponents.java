@@ -27,6 +27,7 @@ import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.Configuration;
 import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.config.keys.PublishingKeys;
 import io.quorate.config.keys.RecoveryKeys;
@@ -37,6 +38,7 @@ import io.quorate.control.act.operations.query.LiveServerQueries;
 import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.control.act.recovery.plan.readiness.IsolationFencing;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
@@ -44,6 +46,7 @@ import io.quorate.control.diagnose.policy.ConfiguredPolicy;
 import io.quorate.control.diagnose.policy.ReplicatedPolicies;
 import io.quorate.control.diagnose.supervision.Supervisors;
 import io.quorate.control.diagnose.supervision.health.HealthCheck;
+import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.LiveReadModel;
 import io.quorate.control.observe.readmodel.ProbeSample;
 import io.quorate.control.observe.readmodel.ProbeSamples;
@@ -55,6 +58,7 @@ import io.quorate.health.metrics.Samples;
 import io.quorate.health.readiness.ConfiguredFilters;
 import io.quorate.health.readiness.LiveReadiness;
 import io.quorate.health.readiness.ObserverAudit;
+import io.quorate.control.observe.probing.SchemaSurveys;
 import io.quorate.health.readiness.UnmatchedFilterReporter;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
@@ -305,6 +309,14 @@ public final class MonitoringComponents {
     private LiveReadiness startReadiness(RecoveryServices recoveryServices, Supplier<HookSets> hooks) {
         Supplier<ConfiguredFilters> filters = liveConfiguration.derive(ConfiguredFilters::of);
         UnmatchedFilterReporter.start(context.getSystem(), readModel, filters);
+        SchemaSurveys surveys = new SchemaSurveys(gateways, recoveryServices.tasks());
+        PeriodicTask.schedule(
+                SchemaSurveys.CHECK_INTERVAL,
+                context.getSystem(),
+                "Reading the tables of the primaries failed",
+                () -> surveys.check(readModel.view().clusters().stream()
+                        .map(ClusterView::topology)
+                        .toList()));
         return new LiveReadiness(
                 readModel,
                 cluster -> {
@@ -319,7 +331,17 @@ public final class MonitoringComponents {
                                     .isEmpty(),
                             IsolationFencing.of(
                                     policy.values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY),
-                                    RaftSettingsMapper.isRaftMode(liveConfiguration.current())));
+                                    RaftSettingsMapper.isRaftMode(liveConfiguration.current())),
+                            new RewindForecast.Inputs(
+                                    surveys.of(cluster.topology()),
+                                    liveConfiguration
+                                            .current()
+                                            .hasHooks(
+                                                    HookPoint.COPY,
+                                                    cluster.settings().getOrDefault("hookSet", "")),
+                                    !policy.values()
+                                            .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
+                                            .isEmpty()));
                 },
                 filters,
                 peerWiring.peers()::report,

@@ -4,6 +4,7 @@ import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.recovery.plan.gate.FailoverAllowance;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -63,6 +64,8 @@ record ClusterFacts(
 
         /** Whether the policy is {@code onReturn=rewind}. */
         boolean rewindsOnReturn();
+
+        Optional<RewindForecast> rewind();
 
         /** What happens about the server's current diagnosis; empty if the server has none. */
         Optional<ReadinessForecast> ofFailure(InstanceKey server);

@@ -3,6 +3,7 @@ package io.quorate.health.findings;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ErrantServers;
 import io.quorate.control.observe.readmodel.FleetView;
@@ -329,6 +330,11 @@ public final class LiveFindings implements FindingQueries {
         @Override
         public boolean replacesPrimaryThatCannotWrite() {
             return readiness.replacesPrimaryThatCannotWrite(cluster) && isFailoverOn();
+        }
+
+        @Override
+        public Optional<RewindForecast> rewind() {
+            return readiness.rewindForecast(cluster);
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.plan.readiness.SurvivalForecast;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
@@ -158,6 +159,11 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public DurabilityPolicy durability(ClusterView cluster) {
         return rules.apply(cluster).policy().durability();
+    }
+
+    @Override
+    public Optional<RewindForecast> rewindForecast(ClusterView cluster) {
+        return RewindForecast.of(cluster.topology(), rules.apply(cluster));
     }
 
     @Override

@@ -23,6 +23,9 @@ public record Reversal(
     /** The largest total size of the errant transactions' events. */
     public static final int MAX_MEBIBYTES = 16;
 
+    /** The most rows of a table without a key. Every search reads the whole table. */
+    public static final long MAX_ROWS_WITHOUT_KEY = 10_000_000;
+
     public Reversal withTarget(RewindTarget newTarget) {
         return new Reversal(executed, start, newTarget, tables, isUndone);
     }

@@ -23,8 +23,13 @@ public final class RewindRequirements {
 
     /** @param grants the output of {@code SHOW GRANTS} */
     public static List<ServerGrant.Privilege> missingPrivileges(List<String> grants, ServerVersion version) {
+        return missingPrivileges(ServerGrant.Feature.REWIND, grants, version);
+    }
+
+    public static List<ServerGrant.Privilege> missingPrivileges(
+            ServerGrant.Feature feature, List<String> grants, ServerVersion version) {
         Privileges privileges = new Privileges(grants);
-        return ServerGrant.of(Set.of(ServerGrant.Feature.REWIND)).stream()
+        return ServerGrant.of(Set.of(feature)).stream()
                 .flatMap(grant -> privileges.missing(grant, grant.scope(), version).stream())
                 .toList();
     }

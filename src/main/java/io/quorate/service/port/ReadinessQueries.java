@@ -1,6 +1,7 @@
 package io.quorate.service.port;
 
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
+import io.quorate.control.act.recovery.plan.readiness.RewindForecast;
 import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.plan.readiness.UnmatchedFilterEntry;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -82,6 +83,11 @@ public interface ReadinessQueries {
 
     default DurabilityPolicy durability(ClusterView cluster) {
         return DurabilityPolicy.UNMANAGED;
+    }
+
+    /** Why {@code onReturn=rewind} might not rewind a crashed primary; empty if nothing is known to be in the way. */
+    default Optional<RewindForecast> rewindForecast(ClusterView cluster) {
+        return Optional.empty();
     }
 
     /** Whether the cluster's policy is {@code onReturn=rewind}. */

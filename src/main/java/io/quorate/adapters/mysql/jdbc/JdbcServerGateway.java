@@ -10,6 +10,7 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.Schemas;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.TransactionHistory;
@@ -352,6 +353,11 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     @Override
     public Rewinding.Writer rewinding() {
         return new JdbcRewinding(new TimedCalls(), commands, this::readStatus, binaryLogs, guard::close);
+    }
+
+    @Override
+    public Schemas schemas() {
+        return new JdbcSchemas(new TimedCalls(), commands);
     }
 
     @Override

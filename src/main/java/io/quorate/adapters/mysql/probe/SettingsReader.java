@@ -30,6 +30,8 @@ final class SettingsReader {
             "master_info_repository",
             "replica_skip_errors",
             "slave_skip_errors",
+            "replica_parallel_workers",
+            "slave_parallel_workers",
             "replica_exec_mode",
             "slave_exec_mode");
 

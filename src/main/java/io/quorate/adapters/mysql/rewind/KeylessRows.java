@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.binlog.IrreversibleException;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.model.rewind.Irreversible.Code;
+import io.quorate.model.rewind.Reversal;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,9 +16,6 @@ import java.util.stream.Collectors;
 
 /** The changed rows of a table without a key. Equal rows are interchangeable, so only their number matters. */
 final class KeylessRows implements ChangedRows {
-
-    /** Every search reads the whole table. */
-    private static final long MAX_TABLE_ROWS = 10_000_000;
 
     /** The limit for the table's rows times its changed rows. */
     private static final long MAX_COMPARISONS = 200_000_000;
@@ -80,7 +78,7 @@ final class KeylessRows implements ChangedRows {
         if (changed == 0) {
             return;
         }
-        long limit = Math.min(MAX_TABLE_ROWS, MAX_COMPARISONS / changed);
+        long limit = Math.min(Reversal.MAX_ROWS_WITHOUT_KEY, MAX_COMPARISONS / changed);
         long count = session.query("SELECT COUNT(*) AS found FROM (SELECT 1 FROM " + table.quotedName() + " LIMIT "
                         + (limit + 1) + ") AS first_rows")
                 .get(0)

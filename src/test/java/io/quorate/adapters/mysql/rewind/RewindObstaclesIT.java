@@ -14,12 +14,16 @@ import io.quorate.model.rewind.Irreversible.Code;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversal.TableEffect;
 import io.quorate.model.rewind.Reversibility;
+import io.quorate.model.rewind.SchemaSurvey;
+import io.quorate.model.rewind.SchemaSurvey.Obstacle;
+import io.quorate.model.rewind.SchemaSurvey.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -139,6 +143,7 @@ class RewindObstaclesIT {
                 "UPDATE keyless SET note = 'A'",
                 "INSERT INTO t (id, note) VALUES (3, REPEAT('x', 10000000))",
                 "INSERT INTO t (id, note) VALUES (3, REPEAT('x', 15000000))",
+                "SET GLOBAL binlog_checksum = NONE; DELETE FROM plain; SET GLOBAL binlog_checksum = CRC32; DELETE FROM keyless",
                 "DELETE FROM t WHERE id = 2",
                 "UPDATE t SET u = 7 WHERE id = 2",
                 "INSERT INTO t (id) VALUES (3); DELETE FROM t WHERE id = 3; DELETE FROM child"
@@ -186,6 +191,53 @@ class RewindObstaclesIT {
                 + " SELECT 1000 * a.i + b.i FROM s a, s b");
 
         assertRefused(Code.TOO_LARGE);
+    }
+
+    @Test
+    void aSurveyNamesWhatWouldNeedACopy() throws Exception {
+        run("CREATE VIEW seen AS SELECT * FROM keyless; CREATE TABLE nullable (id INT UNIQUE)");
+        List<Obstacle> expected = new ArrayList<>(List.of(new Obstacle("app.old", Reason.ENGINE_WITH_DATA)));
+        if (!server.logsCascades()) {
+            expected.add(new Obstacle("app.t", Reason.CASCADE));
+        }
+        if (server.isMariaDb()) {
+            run(
+                    "CREATE TABLE a (id INT PRIMARY KEY, note TEXT UNIQUE); CREATE TABLE b (id INT PRIMARY KEY, note TEXT COMPRESSED);"
+                            + " CREATE TABLE c (id INT PRIMARY KEY) WITH SYSTEM VERSIONING; CREATE SEQUENCE d");
+            expected.addAll(List.of(
+                    new Obstacle("app.a", Reason.COLUMN),
+                    new Obstacle("app.b", Reason.COLUMN),
+                    new Obstacle("app.c", Reason.TABLE_TYPE),
+                    new Obstacle("app.d", Reason.TABLE_TYPE)));
+        } else {
+            run("SET GLOBAL binlog_row_value_options = PARTIAL_JSON");
+            expected.add(new Obstacle("app.keyless", Reason.PARTIAL_JSON));
+        }
+        try {
+            SchemaSurvey survey = server.gateway.schemas().survey().orElseThrow();
+
+            assertThat(survey.obstacles()).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(survey.tablesWithoutKey()).containsExactly("app.keyless", "app.nullable");
+            assertThat(survey.lacksClonePrivileges())
+                    .isEqualTo(!server.isMariaDb() && server.server.version() >= 80_017);
+        } finally {
+            server.gateway.close();
+            run(server.isMariaDb() ? "DO 1" : "SET GLOBAL binlog_row_value_options = ''");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSurveySkipsVeryManyTables() throws Exception {
+        for (int i = 0; i < SchemaSurvey.MAX_TABLES; i++) {
+            run("CREATE VIEW v" + i + " AS SELECT 1");
+        }
+
+        SchemaSurvey survey = server.gateway.schemas().survey().orElseThrow();
+
+        server.gateway.close();
+        assertThat(survey.hasTooManyTables()).isTrue();
+        assertThat(survey.tablesWithoutKey()).isEmpty();
     }
 
     /** The cases for the running server's flavour and version. */

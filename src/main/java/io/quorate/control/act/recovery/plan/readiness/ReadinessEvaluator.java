@@ -72,7 +72,18 @@ public final class ReadinessEvaluator {
             AnalysisSettings analysis,
             Optional<String> hookProblem,
             boolean hasLagQuery,
-            IsolationFencing isolation) {}
+            IsolationFencing isolation,
+            RewindForecast.Inputs rewind) {
+
+        public Rules(
+                RecoveryPolicy policy,
+                AnalysisSettings analysis,
+                Optional<String> hookProblem,
+                boolean hasLagQuery,
+                IsolationFencing isolation) {
+            this(policy, analysis, hookProblem, hasLagQuery, isolation, RewindForecast.Inputs.NONE);
+        }
+    }
 
     /**
      * The current state of the cluster and of the Quorate nodes.

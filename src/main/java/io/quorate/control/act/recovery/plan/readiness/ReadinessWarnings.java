@@ -65,7 +65,28 @@ final class ReadinessWarnings {
                 .ifPresent(primary -> warnings.checkSemiSyncFallback());
         sourceForecasts.forEach(warnings::checkIntermediateSource);
         topology.members().stream().filter(Member::isLastCheckValid).forEach(warnings::checkServer);
+        rules.rewind().survey().ifPresent(survey -> warnings.checkKeys(survey.tablesWithoutKey()));
+        RewindForecast.of(topology, rules)
+                .ifPresent(forecast -> warnings.add(Kind.REWIND_NOT_READY, forecast.problem()));
         return warnings.collectedWarnings;
+    }
+
+    private void checkKeys(List<String> tablesWithoutKey) {
+        if (!tablesWithoutKey.isEmpty()) {
+            add(
+                    Kind.TABLE_WITHOUT_KEY,
+                    "a large update or delete can delay a failover for minutes, because a replica must search the table for"
+                            + " the changed rows; add a primary key to " + RewindForecast.firstOf(tablesWithoutKey));
+        }
+    }
+
+    /** False if the setting is unknown. */
+    private boolean appliesSerially(InstanceKey replica) {
+        return topology.member(replica)
+                .flatMap(Member::instance)
+                .flatMap(server -> server.settings().value("replica_parallel_workers"))
+                .filter(workers -> workers.equals("0") || workers.equals("1"))
+                .isPresent();
     }
 
     private void add(Kind kind, String sentence) {
@@ -222,12 +243,13 @@ final class ReadinessWarnings {
         checkSemiSyncPlugin(readinessForecast.server(), successor);
         CatchUpEstimate.of(readinessForecast, topology)
                 .filter(time -> time.compareTo(MAX_CATCH_UP) > 0)
-                .ifPresent(
-                        time -> add(
-                                Kind.SLOW_PROMOTION,
-                                successor + " would need about " + time.toSeconds()
-                                        + " s to apply its relay logs, and writes"
-                                        + " would be unavailable meanwhile; quorate prepare --parallel-apply can shorten that"));
+                .ifPresent(time -> add(
+                        Kind.SLOW_PROMOTION,
+                        successor + " lags by " + time.toSeconds()
+                                + " s, and writes would be unavailable until it has applied its relay logs, which can take much longer"
+                                + (appliesSerially(successor)
+                                        ? "; quorate prepare --parallel-apply can shorten that"
+                                        : "")));
         successorForecast.losses().forEach(loss -> add(Kind.KNOWN_LOSS, loss));
         for (Map.Entry<InstanceKey, String> lostReplica :
                 successorForecast.lostReplicas().entrySet()) {

@@ -58,6 +58,10 @@ public record Warning(Kind kind, String sentence) {
         /** A replica is stopped, makes no progress, or cannot obtain transactions that it lacks. */
         UNHEALTHY_REPLICA,
         /** A failover is blocked, and the cluster also has a separate problem, such as a read-only primary. */
-        UNHEALTHY_CLUSTER
+        UNHEALTHY_CLUSTER,
+        /** A replica must search a whole table for each changed row, so one transaction can delay a failover for minutes. */
+        TABLE_WITHOUT_KEY,
+        /** The policy is {@code onReturn=rewind}, and a table or setting would need a copy instead. */
+        REWIND_NOT_READY
     }
 }

@@ -103,8 +103,13 @@ final class BlockedCandidates {
     List<InstanceKey> awaitAnyUnblocked(List<ReplicaPosition> candidates, FailedPrimary.ReturnPoll returnPoll) {
         List<InstanceKey> keys =
                 candidates.stream().map(ReplicaPosition::key).sorted().toList();
+        boolean mayWaitForClient = candidates.stream()
+                .flatMap(candidate -> candidate.blockage().stream())
+                .anyMatch(cause -> cause.isLock() || cause == Blockage.APPLIER_WAITING);
         context.record("all candidates are blocked; writes are unavailable until one is unblocked: " + keys
-                + "; to continue, end the backup or kill the blocking session on one of them");
+                + (mayWaitForClient
+                        ? "; to continue, end the backup or kill the blocking session on one of them"
+                        : ""));
         BlockingClients blockingClients = new BlockingClients(context);
         Deadline gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
         while (true) {

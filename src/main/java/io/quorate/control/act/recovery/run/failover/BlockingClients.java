@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Names the clients whose locks keep a failover waiting, and disconnects them if the policy allows that. Not thread-safe. */
+/** Names the clients and tables that keep a failover waiting, and disconnects the clients if the policy allows that. Not thread-safe. */
 final class BlockingClients {
 
     /** How long a client may hold up a failover. Most queries and the locks of a hot backup end sooner. */
@@ -30,6 +30,9 @@ final class BlockingClients {
 
     /** To be called, from any thread, for a replica that the failover has awaited for {@link #GRACE_PERIOD}. */
     void release(InstanceKey replica, Blockage blockage) {
+        if (blockage == Blockage.LONG_TRANSACTION) {
+            nameTablesWithoutKey(replica);
+        }
         Optional<LockWait> wait = blockage == Blockage.APPLIER_WAITING ? readLockWait(replica) : Optional.empty();
         // An idle table lock delays nothing.
         if (wait.isEmpty() && (!blockage.isLock() || blockage == Blockage.TABLE_LOCK)) {
@@ -41,6 +44,17 @@ final class BlockingClients {
                 + (disconnects ? "" : "; end that session with KILL"));
         if (disconnects && !context.mustStop()) {
             disconnect(replica);
+        }
+    }
+
+    private void nameTablesWithoutKey(InstanceKey replica) {
+        try (ServerGateway server = context.gateways().withTimeout(replica, CALL_TIMEOUT)) {
+            for (String table : server.schemas().busyTablesWithoutKey()) {
+                recordOnce(replica + " is applying a long transaction, and is using the table " + table
+                        + ", which has no key. Searching such a table for the changed rows can take minutes");
+            }
+        } catch (ServerException unreachable) {
+            // The next check asks again.
         }
     }
 
