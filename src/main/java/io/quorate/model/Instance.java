@@ -187,6 +187,14 @@ public record Instance(
 
     /** Returns a copy with the lag, location, promotion rule and query errors of a later probe. */
     public Instance withQueryResultsOf(Instance laterProbe) {
+        return withQueryResults(laterProbe, impairments.withQueryErrors(laterProbe.impairments.queryErrors()));
+    }
+
+    public Instance withImpairments(ServerImpairments newImpairments) {
+        return withQueryResults(this, newImpairments);
+    }
+
+    private Instance withQueryResults(Instance laterProbe, ServerImpairments newImpairments) {
         return new Instance(
                 key,
                 alias,
@@ -209,7 +217,7 @@ public record Instance(
                 clusterDomain,
                 usesPseudoGtid,
                 replicationCredentialsAvailable,
-                impairments.withQueryErrors(laterProbe.impairments.queryErrors()),
+                newImpairments,
                 events,
                 settings);
     }

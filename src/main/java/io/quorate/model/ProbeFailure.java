@@ -1,12 +1,20 @@
 package io.quorate.model;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * Why a probe or a ping failed.
  *
  * @param message one sentence that states the attempt and its result, without secrets
  * @param isPartial whether the probe connected and read the server's variables before it failed
+ * @param receiverStalledFor present if the server answers, but its I/O thread has blocked the replica status for at
+ *     least this long
  */
-public record ProbeFailure(Kind kind, String message, boolean isPartial) {
+public record ProbeFailure(Kind kind, String message, boolean isPartial, Optional<Duration> receiverStalledFor) {
+    public ProbeFailure(Kind kind, String message, boolean isPartial) {
+        this(kind, message, isPartial, Optional.empty());
+    }
 
     /** The category of the failure. */
     public enum Kind {

@@ -26,7 +26,7 @@ public enum ServerGrant {
     SEMI_SYNC_REPLICA(Feature.CORE, "SYSTEM_VARIABLES_ADMIN", "REPLICATION SLAVE ADMIN", "Set semi-sync on a replica"),
     PURGE(Feature.CORE, "BINLOG_ADMIN", "BINLOG ADMIN", "Purge binary logs"),
     KILL(Feature.CORE, "CONNECTION_ADMIN", "CONNECTION ADMIN", "Disconnect the clients of a former primary"),
-    KILL_APPLIER(Feature.CORE, "SYSTEM_USER", "", "Stop an applier that waits for the rest of a transaction"),
+    KILL_APPLIER(Feature.CORE, "SYSTEM_USER", "", "Stop a replication thread that hangs"),
     GTID_TAG(Feature.CORE, "TRANSACTION_GTID_TAG", "", "Inject empty transactions with tagged GTIDs"),
     PERFORMANCE_SCHEMA(Feature.CORE, "SELECT", "SELECT", "Read locks, threads and persisted settings"),
     STORED_ACCOUNT(Feature.CORE, "SELECT", "", "Read a replica's replication account"),

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param lockWait present if writers wait for a lock, even while other writes commit
  * @param stalePasswords present if a password is known to be stale
  * @param lacksRewindPrivileges false also if the grants were not read
+ * @param replicaStall present if the server is a replica that makes no progress although its threads run
  */
 public record ServerImpairments(
         boolean refusesClients,
@@ -36,7 +37,8 @@ public record ServerImpairments(
         Optional<CommitStall> commitStall,
         Optional<LockWait> lockWait,
         Optional<StalePasswords> stalePasswords,
-        boolean lacksRewindPrivileges) {
+        boolean lacksRewindPrivileges,
+        Optional<ReplicaStall> replicaStall) {
 
     public static final ServerImpairments NONE = new ServerImpairments(false, "");
 
@@ -69,7 +71,8 @@ public record ServerImpairments(
                 commitStall,
                 lockWait,
                 Optional.empty(),
-                /* lacksRewindPrivileges= */ false);
+                /* lacksRewindPrivileges= */ false,
+                Optional.empty());
     }
 
     /** Creates a value without missing privileges, failed statements or channel problems. */
@@ -97,6 +100,14 @@ public record ServerImpairments(
     }
 
     public ServerImpairments withQueryErrors(Map<String, String> errors) {
+        return copy(errors, replicaStall);
+    }
+
+    public ServerImpairments withReplicaStall(Optional<ReplicaStall> stall) {
+        return copy(queryErrors, stall);
+    }
+
+    private ServerImpairments copy(Map<String, String> errors, Optional<ReplicaStall> stall) {
         return new ServerImpairments(
                 refusesClients,
                 applierWaitState,
@@ -108,6 +119,7 @@ public record ServerImpairments(
                 commitStall,
                 lockWait,
                 stalePasswords,
-                lacksRewindPrivileges);
+                lacksRewindPrivileges,
+                stall);
     }
 }

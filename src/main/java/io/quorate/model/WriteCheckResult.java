@@ -11,8 +11,10 @@ public record WriteCheckResult(InstanceKey key, Instant startedAt, Result result
 
     public enum Result {
         WRITTEN,
-        /** The write did not commit in time. A lock, a slow commit and a stalled disk all have this effect. */
+        /** The write did not commit in time. The cause can be a lock, a slow commit or a stalled disk. */
         FAILED,
+        /** The commit of an earlier probe still hangs, and the server has completed no write since the previous probe. */
+        STALLED,
         /** The server has refused to create or extend a table, for lack of working storage. */
         CANNOT_WRITE,
         /** A write to the binary log has found its volume full, and waits for space. */
@@ -25,7 +27,7 @@ public record WriteCheckResult(InstanceKey key, Instant startedAt, Result result
 
     /** Whether the write was attempted and did not commit. */
     public boolean isFailure() {
-        return result == Result.FAILED || provesStorageFault();
+        return result == Result.FAILED || result == Result.STALLED || provesStorageFault();
     }
 
     public boolean provesStorageFault() {

@@ -128,9 +128,13 @@ final class DurabilityFixture implements AutoCloseable {
                 .orElse(0L);
     }
 
+    JsonNode readiness() {
+        return cluster.operator().read("v2/clusters/" + clusterId + "/readiness");
+    }
+
     void awaitReadyForFailover() {
         awaitAsserted("the cluster is ready for a failover", () -> {
-            JsonNode readiness = cluster.operator().read("v2/clusters/" + clusterId + "/readiness");
+            JsonNode readiness = readiness();
             assertThat(readiness.at("/summary/state").asText())
                     .as("%s", readiness)
                     .isEqualTo("ready");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.cluster.SmallDisk;
 import io.quorate.app.process.Folders;
+import io.quorate.cli.InProcessClient;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -36,6 +37,8 @@ public final class FailingDisk implements AutoCloseable {
         /** A small volume for the temporary tables, which a query can fill. */
         FULL_TEMPORARY,
         FROZEN,
+        /** The volume with the tables is frozen, and the binary logs and relay logs are elsewhere. */
+        FROZEN_DATA,
         READ_ONLY
     }
 
@@ -99,6 +102,11 @@ public final class FailingDisk implements AutoCloseable {
                 };
             case FULL_DATA ->
                 new String[] {"log-bin=" + createFolderBeside(disk).resolve("binlog")};
+            case FROZEN_DATA ->
+                new String[] {
+                    "log-bin=" + createFolderBeside(disk).resolve("binlog"),
+                    "relay-log=" + folderBeside(disk).resolve("relay")
+                };
             case FULL_TEMPORARY ->
                 new String[] {(distribution.isMariaDb() ? "tmpdir=" : "innodb-temp-tablespaces-dir=") + disk.folder()};
             case FROZEN, READ_ONLY -> new String[0];
@@ -163,7 +171,7 @@ public final class FailingDisk implements AutoCloseable {
                         "an insert fails",
                         () -> assertThat(fixture.writers.hasRetried()).isTrue());
             }
-            case FROZEN -> disk.freeze();
+            case FROZEN, FROZEN_DATA -> disk.freeze();
             case READ_ONLY -> disk.failWrites();
         }
     }
@@ -173,6 +181,10 @@ public final class FailingDisk implements AutoCloseable {
         if (Files.isWritable(disk.folder())) {
             disk.deleteFillerFile();
         }
+    }
+
+    InProcessClient client() {
+        return new InProcessClient(fixture.cluster.operator().uri());
     }
 
     SandboxServer awaitSuccessor() {
@@ -236,7 +248,7 @@ public final class FailingDisk implements AutoCloseable {
         fixture.cluster.servers().servers().forEach(SandboxServer::kill);
         fixture.close();
         disk.close();
-        if (fault == Fault.FULL_DATA) {
+        if (fault == Fault.FULL_DATA || fault == Fault.FROZEN_DATA) {
             try {
                 Folders.delete(folderBeside(disk));
             } catch (IOException e) {

@@ -100,12 +100,12 @@ class FailingDiskIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4", "MARIADB_11_4"})
-    void aStalledDiskIsLeftToAPerson(ServerDistribution distribution) {
+    void aBriefStallOfTheDiskCausesNoFailover(ServerDistribution distribution) {
         try (FailingDisk disk = FailingDisk.start(distribution, "primary", Fault.FROZEN, Map.of())) {
             disk.fail();
             disk.awaitFinding("primary_cannot_write", "critical");
             disk.assertNoRecoveryDuring(
-                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(5),
                     () -> assertThat(disk.criticalCodes()).isNotEmpty());
 
             disk.repair();

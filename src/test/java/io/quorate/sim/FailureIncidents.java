@@ -3,13 +3,17 @@ package io.quorate.sim;
 import static io.quorate.sim.ExtraFaults.TYPICAL_FAILOVER_STEPS;
 
 import io.quorate.sim.Faults.Outage;
+import io.quorate.sim.server.RelayLogStall;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /** The incidents in which a source fails, or seems to fail. The methods block. */
 final class FailureIncidents {
+    /** Lower seeds keep their faults, because tests and mutants name them. */
+    private static final long FIRST_SEED_WITH_STALLED_REPLICAS = 4_000_000;
 
     private final Stage stage;
     private final Simulation sim;
@@ -28,6 +32,9 @@ final class FailureIncidents {
     }
 
     void failPrimary() {
+        if (failsPrimaryBesideStalledReplica()) {
+            return;
+        }
         List<SimServer> acknowledgers = stage.cluster().replicas().stream()
                 .filter(replica ->
                         replica.isRunning() && replica.instance().semiSync().replicaActive())
@@ -71,6 +78,29 @@ final class FailureIncidents {
                 restartWritable(stage, primary);
             }
         }
+    }
+
+    /** Returns whether this episode has drawn that incident. The stalled replica may be the only one with the last commits. */
+    private boolean failsPrimaryBesideStalledReplica() {
+        Dice ownDice = new Dice(new SplittableRandom(stage.episode().seed() + 5));
+        List<SimServer> replicas = primary.connectedReplicas();
+        if (sim.seed < FIRST_SEED_WITH_STALLED_REPLICAS || replicas.size() < 2 || !ownDice.oneIn(4)) {
+            return false;
+        }
+        stage.makeReplicasLag();
+        SimServer stalled = ownDice.pick(replicas);
+        RelayLogStall stall = ownDice.pick(List.of(RelayLogStall.values()));
+        sim.traceSetup(stalled + " cannot write its relay log: " + stall);
+        stalled.stallRelayLog(stall);
+        sim.sleep(ownDice.millis(0, 12_000));
+        int earlierRecoveries = stage.cluster().checked().recoveries().size();
+        extraFaults.beginOutage(primary, extraFaults.outageVisibleToReplicas());
+        sim.waitUntil(() -> stage.cluster().checked().recoveries().size() > earlierRecoveries, Duration.ofSeconds(15));
+        sim.sleep(ownDice.millis(0, 10_000));
+        sim.traceSetup(stalled + " can write again");
+        stalled.resumeRelayLog();
+        stage.awaitRecoveries();
+        return true;
     }
 
     /** Semi-sync times out, and the primary fails with commits that no replica has received. */

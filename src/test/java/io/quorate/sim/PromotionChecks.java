@@ -124,7 +124,9 @@ final class PromotionChecks implements SimRaft.Listener {
         for (SimServer serverWithCommit : cluster.untamperedServers()) {
             Optional<Write> missingWrite =
                     missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
-            if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
+            if (missingWrite.isEmpty()
+                    || faults.wasImpaired(serverWithCommit, since)
+                    || serverWithCommit.hasHiddenStatusSince(since)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "

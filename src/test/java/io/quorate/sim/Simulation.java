@@ -106,7 +106,10 @@ public final class Simulation {
 
     private int largeFleetSize = Supervisors.LARGE_FLEET_SIZE;
 
+    final long seed;
+
     private Simulation(EventLoop loop, long seed) {
+        this.seed = seed;
         this.loop = loop;
         this.network = new SimNetwork(loop.environmentTasks(), seed);
         this.raft = new SimRaft(loop, NODES.size());

@@ -96,6 +96,16 @@ public interface Clients {
         }
 
         /**
+         * Kills the replica's only I/O thread. Unlike {@code STOP REPLICA}, this closes the connection to the source at
+         * once, even if the thread hangs in a write or an earlier stop has not finished.
+         *
+         * @return false if the account may not see or kill the thread, or if there is not exactly one
+         */
+        default boolean killReceiver() throws ServerException {
+            return false;
+        }
+
+        /**
          * Ends the wait of MariaDB's commits for a semi-sync acknowledgement, so that they succeed. Does nothing if the
          * binary log has a transaction that is not in {@code receivedGtids}.
          *

@@ -78,7 +78,8 @@ public final class RecoveryKeys {
             .perCluster("replaceUnwritablePrimary")
             .doc(
                     "Fail over a primary that is reachable but commits nothing, once the write probe (`WriteProbeSeconds`) has"
-                            + " proved that its disk is full. A lock, a slow commit and a stalled disk are only reported.");
+                            + " proved that its disk is full or, in a lossless cluster, has stalled for 30 seconds. A lock and a slow commit"
+                            + " are only reported.");
     public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.nonNegativeInteger(
                     "ReplacePrimaryRefusingClientsSeconds", 0)
             .from(Origin.QUORATE)

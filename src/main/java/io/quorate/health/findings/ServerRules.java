@@ -173,6 +173,11 @@ final class ServerRules {
         if (unblock.isPresent()) {
             return unblock.get();
         }
+        if (diagnosis.code() == DiagnosisCode.STUCK_REPLICA
+                && diagnosis.facts().storageStall().isPresent()) {
+            return Actions.showServer(
+                    "Check the volumes of its data, relay logs and binary logs. Free space, or repair the disk.");
+        }
         if (diagnosis.code() == DiagnosisCode.REFUSES_CLIENTS
                 && diagnosis.actionability().recovery().isEmpty()) {
             return Actions.showServer("Look for blocked queries and connection leaks. The counters Connection_errors_%"

@@ -6,6 +6,7 @@ import io.quorate.model.Downtime;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.Topology;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,7 +65,7 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
 
     /**
      * Whether a replica is not needed beside the chosen ones. A spare that is likely to fail together with the primary,
-     * or to be shut down, would only make a failover depend on it.
+     * or to be shut down, or that cannot apply what it acknowledges, would only make a failover depend on it.
      */
     public boolean isSurplus(Member replica, List<Member> chosen) {
         int count = policy.countFor(primary);
@@ -74,7 +75,12 @@ public record AcknowledgerChoice(DurabilityPolicy policy, Topology topology, Ins
         long localCount = chosen.stream().filter(other -> !isRemote(other)).count();
         boolean completesLocalQuorum = policy.prefersRemote() && !isRemote(replica) && localCount == count - 1;
         return completesLocalQuorum
+                || (isStalled(replica) && chosen.stream().noneMatch(AcknowledgerChoice::isStalled))
                 || (isOutOfService(replica) && chosen.stream().noneMatch(this::isOutOfService));
+    }
+
+    private static boolean isStalled(Member replica) {
+        return ReplicaStall.of(replica).isPresent();
     }
 
     /** The downtime of a server that a recovery has lost announces no planned work. */

@@ -48,6 +48,8 @@ public enum Condition {
     REPLICATION_FILTER("it has replication filters"),
     OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.TAG),
     MARKED_INCOMPLETE("an operator has marked its data as incomplete", IncompleteData.TAG),
+    RECEIVER_STALLED("its I/O thread cannot write to the relay log"),
+    APPLIER_STALLED("its SQL thread waits for the disk, or has stood still for 10 seconds"),
     APPLIER_BLOCKED("its SQL thread is blocked"),
     LOCK_HELD("a session holds a global, backup or table lock on it"),
     GAP("it has skipped transactions, or has diverged from the primary", IncompleteData.TAG),
@@ -106,6 +108,8 @@ public enum Condition {
             REPLICATION_FILTER   no       no       no       no     no    no          -     -       -
             OTHER_FILTER         no       no       no       no     no    last        -     -       -
             MARKED_INCOMPLETE    no       no       no       no     no    last        no    -       -
+            RECEIVER_STALLED     named    no       last     no     no    no          no    -       -
+            APPLIER_STALLED      last     last     last     no     last  last        -     -       -
             APPLIER_BLOCKED      last     last     last     no     -     -           -     -       -
             LOCK_HELD            last     last     last     -      no    -           -     -       -
             GAP                  no       no       no       no     no    last        no    -       -
@@ -182,6 +186,7 @@ public enum Condition {
                 "run quorate proxy-config with all servers and install its files, or list the server in the proxy";
             case NOT_REPLICATING -> "run start-replica on it";
             case DELAYED -> "set the delay to 0 with delay-replication first";
+            case RECEIVER_STALLED -> "free space on its disk, or repair the disk";
             case LAGGING -> "wait until it has caught up";
             case LOSES_ACCOUNT ->
                 "store the account with CHANGE REPLICATION SOURCE, or set ReplicationCredentialsQuery";

@@ -3,6 +3,7 @@ package io.quorate.model.health;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import java.util.List;
@@ -37,8 +38,7 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     /** The reachable direct replicas that acknowledge now, or will once their I/O thread has connected. */
     public List<Member> mayAcknowledge() {
         return directReplicas().stream()
-                .filter(replica ->
-                        replica.isLastCheckValid() && semiSync(replica).mayAcknowledge())
+                .filter(replica -> !isSilent(replica) && semiSync(replica).mayAcknowledge())
                 .toList();
     }
 
@@ -67,16 +67,19 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
         return primary.semiSync().sourceClients() > acknowledging().size();
     }
 
-    /** Whether there are more {@linkplain #hasOtherClients other clients} than unreachable replicas. */
+    /** Whether there are more {@linkplain #hasOtherClients other clients} than {@link #silentReplicas}. */
     public boolean hasUnknownClients() {
         return primary.semiSync().sourceClients()
-                > acknowledging().size() + unreachableReplicas().size();
+                > acknowledging().size() + silentReplicas().size();
     }
 
-    public List<Member> unreachableReplicas() {
-        return directReplicas().stream()
-                .filter(replica -> !replica.isLastCheckValid())
-                .toList();
+    /** The replicas that are unreachable or cannot write their relay log. Only the primary shows whether they are connected. */
+    public List<Member> silentReplicas() {
+        return directReplicas().stream().filter(SemiSyncCluster::isSilent).toList();
+    }
+
+    private static boolean isSilent(Member replica) {
+        return !replica.isLastCheckValid() || ReplicaStall.stopsReceiverOf(replica);
     }
 
     /** How many acknowledgements a commit waits for now, whatever the timeout and the wait point. */
@@ -89,9 +92,9 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
         return isConnected(replica) && semiSync(replica).replicaActive();
     }
 
-    /** Whether the replica is reachable and its I/O thread is running. */
+    /** Whether the replica is reachable, and its I/O thread is running and able to write. */
     public static boolean isConnected(Member replica) {
-        return replica.isLastCheckValid()
+        return !isSilent(replica)
                 && replica.channel()
                         .filter(channel -> channel.ioThread().isRunning())
                         .isPresent();

@@ -10,6 +10,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
@@ -269,6 +270,10 @@ public final class ServerVerdict {
                         .map(setting -> condition.meaning() + " (" + setting + ")");
             case OFFLINE_MODE -> when(instance.settings().isOn("offline_mode"), condition);
             case REPLICATION_FILTER, OTHER_FILTER, MARKED_INCOMPLETE -> detectFilter(condition, channel);
+            case RECEIVER_STALLED, APPLIER_STALLED ->
+                ReplicaStall.of(server)
+                        .filter(stall -> (stall == ReplicaStall.RECEIVER) == (condition == Condition.RECEIVER_STALLED))
+                        .map(ReplicaStall::describe);
             case APPLIER_BLOCKED, LOCK_HELD ->
                 measured.map(Measured::blockage)
                         .orElseGet(() -> condition == Condition.LOCK_HELD

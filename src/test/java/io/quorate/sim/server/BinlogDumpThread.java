@@ -79,7 +79,7 @@ final class BinlogDumpThread {
 
     private void send() {
         isSending = false;
-        if (isClosedByReplica || !canDeliverEvents()) {
+        if (isClosedByReplica || !canDeliverEvents() || replica.channel.receiver.isStalled()) {
             return;
         }
         Binlog binlog = source.storage.binlog;

@@ -63,6 +63,17 @@ final class Receiver {
 
     Duration heartbeatPeriod = Duration.ofSeconds(30);
 
+    /** Takes effect while the thread is connected. */
+    private @Nullable RelayLogStall stall;
+
+    /** When a status statement first had to wait for the stalled thread. */
+    private @Nullable Long hiddenSince;
+
+    private boolean isKilled;
+
+    /** When the latest stall that hid the status ended. */
+    long hiddenUntil = Long.MIN_VALUE;
+
     Receiver(SimServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
@@ -80,6 +91,47 @@ final class Receiver {
         return phase == Phase.STOPPED;
     }
 
+    boolean isStalled() {
+        return stall != null && phase == Phase.CONNECTED;
+    }
+
+    boolean hidesStatus() {
+        return isStalled() && stall == RelayLogStall.HIDDEN;
+    }
+
+    /** For how long the first status statement has waited. */
+    Duration blockStatusStatement() {
+        hiddenSince = hiddenSince == null ? server.now() : hiddenSince;
+        return Duration.ofNanos(server.now() - hiddenSince);
+    }
+
+    void stall(RelayLogStall kind) {
+        stall = kind;
+    }
+
+    void resume() {
+        boolean wasStalled = isStalled();
+        hiddenUntil = hidesStatus() ? server.now() : hiddenUntil;
+        stall = null;
+        hiddenSince = null;
+        if (wasStalled && (isKilled || onStopped != null)) {
+            enterPhase(Phase.STOPPED);
+        } else if (binlogDumpThread != null) {
+            binlogDumpThread.scheduleSend();
+            checkConnection();
+        }
+    }
+
+    /** Closes the connection at once. A stalled thread ends only when its write returns. */
+    void kill() {
+        if (isStalled() && binlogDumpThread != null) {
+            isKilled = true;
+            binlogDumpThread.closeByReplica();
+        } else {
+            enterPhase(Phase.STOPPED);
+        }
+    }
+
     void start() {
         if (isStopped()) {
             error = ReplicationError.NONE;
@@ -93,7 +145,9 @@ final class Receiver {
 
     /** Runs the callback once the thread has stopped. The thread keeps its last error. */
     void stop(Runnable callback) {
-        if (phase == Phase.CONNECTING) {
+        if (isStalled()) {
+            onStopped = callback;
+        } else if (phase == Phase.CONNECTING) {
             onStopped = callback;
             if (!server.isMariaDb()) {
                 scheduleUnlessPhaseChanges(MYSQL_STOP_DELAY_NANOS, () -> enterPhase(Phase.STOPPED));
@@ -115,6 +169,8 @@ final class Receiver {
 
     void crash() {
         onStopped = null;
+        stall = null;
+        hiddenSince = null;
         enterPhase(Phase.STOPPED);
         error = ReplicationError.NONE;
         hasConnected = false;
@@ -122,6 +178,7 @@ final class Receiver {
 
     private void enterPhase(Phase nextPhase) {
         phase = nextPhase;
+        isKilled = false;
         generation++;
         silentSince = Long.MIN_VALUE;
         isSemiSyncActive &= nextPhase != Phase.STOPPED;
@@ -201,6 +258,10 @@ final class Receiver {
     }
 
     private void reconnect() {
+        if (isStalled()) {
+            silentSince = Long.MIN_VALUE;
+            return;
+        }
         server.trace("the I/O thread lost its connection to " + channel.source());
         if (server.isMariaDb()) {
             isSemiSyncActive = isSemiSyncEnabled;

@@ -8,6 +8,7 @@ import io.quorate.model.ChannelSecurity;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
@@ -104,17 +105,22 @@ final class ServerView {
                 false,
                 server.canSupplyAccount(),
                 new ServerImpairments(
-                        false,
-                        server.channel.applier.isWaitingForSemiSync() || server.channel.applier.isWaitingForLock()
-                                ? sqlState(server.channel)
-                                : "",
-                        Optional.empty(),
-                        List.of(),
-                        Map.of(),
-                        List.of(),
-                        hasNeverConnected ? List.of("") : List.of(),
-                        Optional.empty(),
-                        Optional.empty()),
+                                false,
+                                server.channel.applier.isWaitingForSemiSync()
+                                                || server.channel.applier.isWaitingForLock()
+                                        ? sqlState(server.channel)
+                                        : "",
+                                Optional.empty(),
+                                List.of(),
+                                Map.of(),
+                                List.of(),
+                                hasNeverConnected ? List.of("") : List.of(),
+                                Optional.empty(),
+                                Optional.empty())
+                        .withReplicaStall(
+                                server.channel.receiver.isStalled()
+                                        ? Optional.of(ReplicaStall.RECEIVER)
+                                        : Optional.empty()),
                 ScheduledEvents.NONE,
                 settings());
     }
@@ -206,7 +212,8 @@ final class ServerView {
                 false,
                 ChannelSecurity.PLAIN,
                 switch (ioThreadState) {
-                    case RUNNING -> "Waiting for source to send event";
+                    case RUNNING ->
+                        channel.receiver.isStalled() ? "Waiting for disk space" : "Waiting for source to send event";
                     case CONNECTING -> "Connecting to source";
                     case STOPPED -> "";
                 },

@@ -14,6 +14,7 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
@@ -54,7 +55,7 @@ public final class SimGateway implements ServerWriter {
 
     /** Like {@link #probe}, but returns at once. */
     public Reply<Instance> probeWithoutBlocking() {
-        return connection.readNow(connection.callTimeout, server -> {
+        Reply<Instance> reply = connection.readNow(connection.callTimeout, server -> {
             try {
                 connection.sweep(/* mayBlock= */ false);
             } catch (ServerException e) {
@@ -63,6 +64,20 @@ public final class SimGateway implements ServerWriter {
             connection.recordRead(server, connection.gateways.currentEpoch(), connection.now());
             return probe(server);
         });
+        return connection
+                .peek(server -> server)
+                .filter(server -> reply.error() == null)
+                .flatMap(this::hiddenStatusError)
+                .map(error -> new Reply<Instance>(null, error, reply.elapsed()))
+                .orElse(reply);
+    }
+
+    private Optional<ServerException> hiddenStatusError(SimServer server) {
+        Receiver receiver = server.channel.receiver;
+        return receiver.hidesStatus()
+                ? Optional.of(SqlErrors.toServerException(
+                        key(), SqlErrors.blockedByReceiver(receiver.blockStatusStatement()), /* isPartial= */ true))
+                : Optional.empty();
     }
 
     /** Like {@link #ping}, but returns at once. */
@@ -107,7 +122,13 @@ public final class SimGateway implements ServerWriter {
 
     @Override
     public Instance probe() throws ServerException {
-        return connection.read(this::probe);
+        return connection.read(server -> {
+            Optional<ServerException> error = hiddenStatusError(server);
+            if (error.isPresent()) {
+                throw error.get();
+            }
+            return probe(server);
+        });
     }
 
     @Override
@@ -133,6 +154,10 @@ public final class SimGateway implements ServerWriter {
     public ReplicationStatus readStatus() throws ServerException {
         return connection.read(server -> {
             connection.hangUntil(server, server.statusQueriesHangUntil);
+            while (server.channel.receiver.hidesStatus()) {
+                connection.hangUntil(
+                        server, server.now() + Duration.ofSeconds(1).toNanos());
+            }
             return server.view.status();
         });
     }

@@ -455,6 +455,20 @@ public final class SimServer {
         kill();
     }
 
+    /** From now on, a connected I/O thread hangs in a write. It then receives nothing, and can be neither stopped nor restarted. */
+    public void stallRelayLog(RelayLogStall kind) {
+        network.eventQueue.applyChange(() -> channel.receiver.stall(kind));
+    }
+
+    /** Whether a stalled I/O thread has kept probes from reading this replica at any time since then. */
+    public boolean hasHiddenStatusSince(long nanos) {
+        return channel.receiver.hidesStatus() || channel.receiver.hiddenUntil >= nanos;
+    }
+
+    public void resumeRelayLog() {
+        network.eventQueue.applyChange(() -> runOrDefer(channel.receiver::resume));
+    }
+
     /** Lets a firewall reject the replicas' new connections, or all of Quorate's, while the process runs. */
     public void setRejecting(boolean replicas, boolean nodes) {
         isRejectingReplicas = replicas;

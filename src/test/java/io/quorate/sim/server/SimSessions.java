@@ -57,6 +57,17 @@ record SimSessions(Connection connection) implements Clients.Writer {
         return isFound[0];
     }
 
+    /** Finds only a stalled thread, so that the seeds without such a fault keep their meaning. */
+    @Override
+    public boolean killReceiver() throws ServerException {
+        if (!connection.peek(server -> server.channel.receiver.isStalled()).orElse(false)) {
+            return false;
+        }
+        connection.change(
+                Statement.Kind.STOP_REPLICATION, "KILL the I/O thread", server -> server.channel.receiver.kill());
+        return true;
+    }
+
     @Override
     public boolean isSetReadOnlyPending() throws ServerException {
         return connection.read(server -> server.commits.isReadOnlyPending());

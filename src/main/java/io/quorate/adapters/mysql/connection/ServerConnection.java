@@ -252,6 +252,17 @@ public final class ServerConnection implements Session {
         return results;
     }
 
+    @Override
+    public List<List<Row>> queryAll(List<String> statements, Duration timeout) throws SQLException {
+        Duration usualTimeout = readTimeout;
+        readTimeout = CallDeadline.shorter(usualTimeout, timeout);
+        try {
+            return queryAll(statements);
+        } finally {
+            readTimeout = usualTimeout;
+        }
+    }
+
     /** If the reader stops early, the connection is aborted and the next call reconnects. */
     @Override
     public void streamBinlogEvents(String file, long position, Predicate<RawEvent> reader) throws SQLException {

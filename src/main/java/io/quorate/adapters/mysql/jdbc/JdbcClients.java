@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.SessionActivity;
 import io.quorate.adapters.mysql.connection.SessionCommands;
 import io.quorate.adapters.mysql.probe.BlockageReader;
 import io.quorate.adapters.mysql.probe.ReplicaFinder;
+import io.quorate.adapters.mysql.probe.ReplicaStallReader;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
@@ -98,6 +99,9 @@ final class JdbcClients implements Clients.Writer {
 
     private static final String DUMP_THREADS =
             "SELECT id, user, host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+
+    /** {@code ER_KILL_DENIED_ERROR}. */
+    private static final int KILL_DENIED = 1095;
 
     private static final String PLUGIN_VARIABLES = "SHOW GLOBAL VARIABLES"
             + " WHERE variable_name LIKE 'rpl_semi_sync_%_enabled' OR variable_name LIKE 'clone_%'";
@@ -228,6 +232,30 @@ final class JdbcClients implements Clients.Writer {
                             .filter(row -> row.textOrEmpty("uuid").equalsIgnoreCase(replica.serverUuid()))
                             .toList();
             return kill(session, threads) > 0;
+        });
+    }
+
+    @Override
+    public boolean killReceiver() throws ServerException {
+        return calls.call(session -> {
+            List<Row> receivers = session.query("SHOW PROCESSLIST").stream()
+                    .filter(thread -> thread.textOrEmpty("command").equals("Slave_IO"))
+                    .toList();
+            if (receivers.isEmpty()) {
+                receivers = queryIfAvailable(session, ReplicaStallReader.MYSQL_RECEIVERS);
+            }
+            if (receivers.size() != 1) {
+                return false;
+            }
+            try {
+                kill(session, receivers);
+                return true;
+            } catch (SQLException e) {
+                if (e.getErrorCode() == KILL_DENIED) {
+                    return false;
+                }
+                throw e;
+            }
         });
     }
 

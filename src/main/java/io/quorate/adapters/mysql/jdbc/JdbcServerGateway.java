@@ -174,6 +174,18 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
 
     @Override
     public Instance probe() throws ServerException {
+        try {
+            return probeOnce();
+        } catch (ServerException e) {
+            // Only the socket's own timeout counts. A call that was cancelled must end.
+            if (script.hasGivenUpEarly() && SqlErrors.isReadTimeout(e)) {
+                return probeOnce();
+            }
+            throw e;
+        }
+    }
+
+    private Instance probeOnce() throws ServerException {
         MySqlSettings.TimeLimits configuredLimits = settingsSupplier.get().limits();
         Limits selectedLimits = limitsSelector.apply(configuredLimits);
         callTimeout = selectedLimits.call();

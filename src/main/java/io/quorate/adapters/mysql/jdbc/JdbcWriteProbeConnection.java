@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.connection.ConnectionGuard;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.probe.BinaryLogSpace;
 import io.quorate.adapters.mysql.probe.GrowthTestSchedule;
+import io.quorate.adapters.mysql.probe.StorageActivity;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -49,6 +50,9 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     private final WriteProbeTable table;
     /** Whether a write from another connection may still hang in the server. */
     private boolean mayHavePendingWrite = true;
+
+    /** Present if the previous attempt found the commit of a probe hanging. */
+    private Optional<StorageActivity> lastActivity = Optional.empty();
 
     /** @param timeout for one attempt, including connecting; a slower commit counts as failed */
     JdbcWriteProbeConnection(ConnectionGuard guard, Duration timeout, WriteProbeTable table) {
@@ -122,6 +126,8 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
         @Override
         public WriteCheckResult run(ServerConnection connection, CallDeadline deadline) throws SQLException {
+            Optional<StorageActivity> earlierActivity = lastActivity;
+            lastActivity = Optional.empty();
             Row session = connection
                     .queryAll(List.of(
                             WriteProbeTable.RESET_SQL,
@@ -142,7 +148,12 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
             Optional<WriteCheckResult> pendingWrite = pendingWrite(threads, session.textOrEmpty("user"));
             mayHavePendingWrite = pendingWrite.isPresent();
             if (pendingWrite.isPresent()) {
-                return pendingWrite.get();
+                return StorageActivity.isProbeCommitting(threads, session.textOrEmpty("user"))
+                                && hasStoodStill(connection, earlierActivity)
+                        ? result(
+                                Result.STALLED,
+                                pendingWrite.get().message() + ", and neither logs nor data files advance")
+                        : pendingWrite.get();
             }
             List<Row> counters = GrowthTestSchedule.readCounters(connection);
             isWriting = true;
@@ -151,6 +162,13 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                             logSpace == BinaryLogSpace.MAY_BE_FULL ? Result.BINARY_LOG_FULL : Result.CANNOT_WRITE,
                             "Tables cannot grow: " + error.getMessage()))
                     .orElseGet(() -> WriteCheckResult.written(key(), startedAt));
+        }
+
+        private boolean hasStoodStill(ServerConnection connection, Optional<StorageActivity> earlier)
+                throws SQLException {
+            StorageActivity activity = StorageActivity.read(connection);
+            lastActivity = Optional.of(activity);
+            return earlier.filter(activity::hasStoodStillSince).isPresent();
         }
 
         /** Reports an earlier probe write that still hangs in the server; empty if there is none. */

@@ -107,7 +107,7 @@ final class CommitStallReader {
         return WRITE.matcher(thread.textOrEmpty("info")).lookingAt();
     }
 
-    private static boolean waitsForSemiSync(Row thread) {
+    static boolean waitsForSemiSync(Row thread) {
         return thread.textOrEmpty("state").startsWith("Waiting for semi-sync");
     }
 

@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.base.regex.UserPattern;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.CommitStall;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -41,6 +42,7 @@ public final class InstanceReader {
     private final PeerNames names;
     private final GtidCache gtidCache = new GtidCache();
     private final SettingsReader settingsReader = new SettingsReader();
+    private final ReplicaStallReader stallReader = new ReplicaStallReader();
     private final Memo<MissingPrivileges> missingPrivileges = new Memo<>();
     private final Memo<ScheduledEvents> events = new Memo<>();
 
@@ -64,6 +66,7 @@ public final class InstanceReader {
                 .map(text -> (int) Row.parse(text).orElse(0))
                 .orElse(0);
         ServerSettings serverSettings = settingsReader.read(variables, probe.rows(ProbeQuery.PERSISTED));
+        GtidState gtids = gtidState(variables).withBinlogStart(probe.binlogStart());
         return new Instance(
                 key,
                 resultOrEmpty(probe, UserQuery.INSTANCE_ALIAS),
@@ -74,7 +77,7 @@ public final class InstanceReader {
                 isReadOnly(probe),
                 isSuperReadOnly(variables),
                 binaryLog(probe, serverSettings),
-                gtidState(variables).withBinlogStart(probe.binlogStart()),
+                gtids,
                 channels,
                 lag(probe, channels),
                 semiSync(probe, priority),
@@ -91,7 +94,7 @@ public final class InstanceReader {
                         .map(queryResult -> queryResult.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(probe),
-                impairments(probe, channels, stalePasswords),
+                impairments(probe, channels, gtids, stalePasswords),
                 events.get(EventReader.inputs(probe), () -> EventReader.read(probe)),
                 serverSettings);
     }
@@ -105,7 +108,10 @@ public final class InstanceReader {
     }
 
     private ServerImpairments impairments(
-            ProbeRows probe, List<ReplicationChannel> channels, Optional<StalePasswords> stalePasswords) {
+            ProbeRows probe,
+            List<ReplicationChannel> channels,
+            GtidState gtids,
+            Optional<StalePasswords> stalePasswords) {
         String applierWaitState = probe.firstRow(ProbeQuery.WAITING_APPLIERS).textOrEmpty("state");
         MissingPrivileges missing = missingPrivileges(probe);
         return new ServerImpairments(
@@ -116,10 +122,17 @@ public final class InstanceReader {
                 queryErrors(probe, !channels.isEmpty()),
                 channelsWithoutAccount(probe, channels),
                 channelsNeverConnected(probe),
-                probe.commitStall(),
+                probe.commitStall().filter(stall -> channels.isEmpty()),
                 probe.lockWait(),
                 stalePasswords,
-                missing.isAnyForRewind());
+                missing.isAnyForRewind(),
+                stallReader.read(
+                        channels,
+                        gtids.executed(),
+                        applierWaitState,
+                        probe.rows(ProbeQuery.PENDING_STOPS),
+                        probe.commitStall().equals(Optional.of(CommitStall.BINARY_LOG)),
+                        System.nanoTime()));
     }
 
     /**

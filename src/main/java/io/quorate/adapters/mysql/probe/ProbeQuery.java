@@ -15,6 +15,8 @@ enum ProbeQuery {
      * a backlog.
      */
     WAITING_APPLIERS(Category.OPTIONAL, "the applier threads"),
+    /** All threads. Sent only to a replica whose applier stands still, or on which a stop has timed out. */
+    PENDING_STOPS(Category.OPTIONAL, "the pending stops"),
     /** Client threads whose commits wait, or whose statements have run for long. Sent only to a server without a source. */
     WAITING_COMMITS(Category.OPTIONAL, "the waiting commits"),
     /** Whether InnoDB cannot extend a table. Sent only to a server without a source, after a rollback and a log entry. */

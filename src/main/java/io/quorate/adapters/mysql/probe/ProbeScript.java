@@ -48,6 +48,14 @@ public final class ProbeScript {
      */
     private static final Duration PERSISTED_VARIABLES_INTERVAL = Duration.ofSeconds(15);
 
+    /**
+     * The first wait for the built-in queries on a semi-sync replica that usually answers at once. A stalled disk blocks
+     * some of them, and only the next attempt can find that out.
+     */
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration PROMPT_REPLY = Duration.ofSeconds(1);
+
     /** Most servers of a fleet have the same profile, and therefore the same statements. */
     private record SharedProfile(ServerProfile profile, Map<ProbeQuery, List<String>> statements) {}
 
@@ -71,10 +79,14 @@ public final class ProbeScript {
     private int channelAccountsHash;
     private boolean hasResponded;
     private boolean hasBacklog;
+    private List<String> backlogPositions = List.of();
+    private boolean isApplierStill;
     private boolean hasStoppedCoordinator;
     private boolean isReplica;
     private volatile List<Row> grants = List.of();
     private boolean areTablesFull;
+    private boolean expectsPromptReply;
+    private boolean isWaitingBriefly;
 
     public ProbeScript(InstanceKey key, MySqlSettings.Probing settings, ServerUptime uptime) {
         this.key = key;
@@ -168,16 +180,27 @@ public final class ProbeScript {
                 .anyMatch(grant -> grant.startsWith("GRANT ") && !grant.contains(" ON "));
     }
 
+    /** Whether the last run failed before the configured timeout could expire, and should be repeated at once. */
+    public boolean hasGivenUpEarly() {
+        boolean hasGivenUp = isWaitingBriefly;
+        isWaitingBriefly = false;
+        return hasGivenUp;
+    }
+
     public ProbeRows run(Session session) throws SQLException {
         hasResponded = false;
         List<String> blockedStatements = blockedStatements(session);
         ServerProfile currentProfile = loadProfile(session);
+        requireReceiverUnblocked(session, blockedStatements);
         boolean areInfrequentQueriesDue =
                 infrequentResults.isEmpty() || hasInfrequentIntervalElapsed(infrequentQueriesReadAt);
         List<ProbeQuery> queries = new ArrayList<>();
         for (ProbeQuery query : ProbeQuery.values()) {
             boolean isDue = switch (query) {
-                case WAITING_APPLIERS -> hasBacklog;
+                // MySQL 8 builds the table of this query on the data volume, so the query hangs when that volume does.
+                case WAITING_APPLIERS -> hasBacklog && !blockedStatements.contains(statement(query));
+                case PENDING_STOPS ->
+                    isApplierStill || blockedStatements.stream().anyMatch(sql -> sql.startsWith("STOP "));
                 case WAITING_COMMITS -> !isReplica;
                 case FULL_TABLES -> areTablesFull;
                 case WORKER_ERRORS -> hasStoppedCoordinator;
@@ -204,6 +227,9 @@ public final class ProbeScript {
         if (!blockedStatements.isEmpty()) {
             requireUnblocked(statements(queries), blockedStatements);
         }
+        isWaitingBriefly = expectsPromptReply;
+        expectsPromptReply = false;
+        long startedAt = System.nanoTime();
         Map<ProbeQuery, List<Row>> results = execute(session, queries);
         hasResponded = true;
         readSemiSyncClients(session, results, blockedStatements);
@@ -213,10 +239,10 @@ public final class ProbeScript {
                 && SemiSyncReader.read(Row.of(), results.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0)
                                 .waitingCommits()
                         > 0;
-        // The failed probe keeps such a replica from being promoted.
+        // The failed probe keeps a multi-source replica from being promoted. Any other replica reports a stall.
         if (isBinlogBlocked
                 && !waitsForSemiSync
-                && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty()) {
+                && results.getOrDefault(ProbeQuery.CHANNELS, List.of()).size() > 1) {
             throw SqlErrors.blocked(statement(ProbeQuery.BINLOG_POSITION)
                     + " is blocked although no commit is waiting for semi-sync; check the disk and the process list");
         }
@@ -251,6 +277,11 @@ public final class ProbeScript {
         if (hasStoppedCoordinator && !queries.contains(ProbeQuery.WORKER_ERRORS)) {
             results.putAll(executeNow(session, ProbeQuery.WORKER_ERRORS, blockedStatements));
         }
+        updateApplierPositions(results.getOrDefault(ProbeQuery.CHANNELS, List.of()));
+        isWaitingBriefly = false;
+        expectsPromptReply = System.nanoTime() - startedAt < PROMPT_REPLY.toNanos()
+                && SemiSyncReader.read(Row.of(), results.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0)
+                        .replicaActive();
         Map<UserQuery, String> userResults = userQueries.run(session, blockedStatements);
         return new ProbeRows(
                 currentProfile.version(),
@@ -271,6 +302,16 @@ public final class ProbeScript {
                 areCommitsWaiting
                         ? Optional.empty()
                         : new LockWaitReader(session, currentProfile.version(), blockedStatements).read(threads));
+    }
+
+    private void updateApplierPositions(List<Row> channels) {
+        List<String> positions = hasBacklog
+                ? channels.stream()
+                        .map(channel -> channel.textOrEmpty("exec_source_log_pos", "exec_master_log_pos"))
+                        .toList()
+                : List.of();
+        isApplierStill = hasBacklog && positions.equals(backlogPositions);
+        backlogPositions = positions;
     }
 
     /** Reads the status again afterwards, because a thread may have ended in between. */
@@ -343,6 +384,18 @@ public final class ProbeScript {
         return blockedStatements;
     }
 
+    private void requireReceiverUnblocked(Session session, List<String> blockedStatements) throws SQLException {
+        if (blockedStatements.contains(statement(ProbeQuery.CHANNELS))) {
+            Optional<Duration> stall = ReplicaStallReader.hiddenStallDuration(
+                    session.query("SHOW PROCESSLIST"),
+                    BlockageReader.queryIfAllowed(session, ReplicaStallReader.MYSQL_RECEIVERS));
+            if (stall.isPresent()) {
+                hasResponded = true;
+                throw SqlErrors.blockedByReceiver(stall.get());
+            }
+        }
+    }
+
     private void requireUnblocked(List<String> statements, List<String> blockedStatements) throws SQLException {
         for (String statement : statements) {
             if (Collections.frequency(blockedStatements, statement) >= MAX_BLOCKED_CONNECTIONS) {
@@ -382,7 +435,7 @@ public final class ProbeScript {
         List<ProbeQuery> unbatchedQueries = new ArrayList<>();
         queries.forEach(query -> (failedQueries.contains(query) ? unbatchedQueries : batch).add(query));
         try {
-            List<List<Row>> batchResults = batch.isEmpty() ? List.of() : session.queryAll(statements(batch));
+            List<List<Row>> batchResults = batch.isEmpty() ? List.of() : queryAll(session, statements(batch));
             for (int i = 0; i < batch.size(); i++) {
                 results.put(batch.get(i), batchResults.get(i));
             }
@@ -396,6 +449,10 @@ public final class ProbeScript {
             executeOneByOne(session, unbatchedQueries, results);
         }
         return results;
+    }
+
+    private List<List<Row>> queryAll(Session session, List<String> statements) throws SQLException {
+        return isWaitingBriefly ? session.queryAll(statements, BRIEF_WAIT) : session.queryAll(statements);
     }
 
     /** Runs required queries first, so that an error that affects all statements marks no optional query as failed. */

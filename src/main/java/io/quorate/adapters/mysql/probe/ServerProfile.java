@@ -71,6 +71,7 @@ public record ServerProfile(
         variants.put(ProbeQuery.BINLOG_POSITION, dialect.binlogPosition());
         variants.put(ProbeQuery.DUMP_THREADS, dialect.dumpThreads(hasPerformanceSchema));
         variants.put(ProbeQuery.WAITING_APPLIERS, dialect.waitingAppliers());
+        variants.put(ProbeQuery.PENDING_STOPS, List.of("SHOW PROCESSLIST"));
         variants.put(ProbeQuery.WAITING_COMMITS, CommitStallReader.queries(version, hasPerformanceSchema));
         if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(5, 7, 3)) {
             variants.put(ProbeQuery.HELD_LOCKS, List.of(BlockageReader.HELD_LOCKS));

@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.sql;
 
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -34,6 +35,11 @@ public interface Session {
      * server stops at the first statement that fails, and all results are then lost.
      */
     List<List<Row>> queryAll(List<String> statements) throws SQLException;
+
+    /** As {@link #queryAll(List)}, but gives up the connection after this time if the usual timeout is longer. */
+    default List<List<Row>> queryAll(List<String> statements, Duration timeout) throws SQLException {
+        return queryAll(statements);
+    }
 
     /** Streams binary log events from the given position until the reader returns false or the log ends. */
     void streamBinlogEvents(String file, long position, Predicate<RawEvent> reader) throws SQLException;

@@ -66,6 +66,25 @@ public final class SqlErrors {
         return new SQLException(reason, "HY000", BLOCKED);
     }
 
+    /** As {@link #blocked}, for a replica status that a stalled I/O thread has blocked for at least this long. */
+    public static SQLException blockedByReceiver(Duration duration) {
+        return new ReceiverStalled(duration);
+    }
+
+    private static final class ReceiverStalled extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        private final Duration duration;
+
+        ReceiverStalled(Duration duration) {
+            super(
+                    "its I/O thread cannot write to the relay log, and blocks the replica status; check the disk",
+                    "HY000",
+                    BLOCKED);
+            this.duration = duration;
+        }
+    }
+
     /** Whether the server does not know the syntax or an object, so that another variant of the statement may work. */
     public static boolean isUnknownToServer(SQLException error) {
         return UNKNOWN_TO_SERVER.contains(error.getErrorCode());
@@ -106,7 +125,10 @@ public final class SqlErrors {
     public static ServerException toServerException(InstanceKey key, Exception error, boolean isPartial) {
         int errorNumber = error instanceof SQLException sql ? sql.getErrorCode() : 0;
         if (errorNumber == BLOCKED) {
-            return new ServerException(new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true), 0, error);
+            Optional<Duration> stall =
+                    error instanceof ReceiverStalled stalled ? Optional.of(stalled.duration) : Optional.empty();
+            return new ServerException(
+                    new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true, stall), 0, error);
         }
         if (errorNumber == NOT_SENT || errorNumber == NOT_ADMITTED) {
             return new ServerException(
@@ -124,6 +146,10 @@ public final class SqlErrors {
     public static ServerException timeout(InstanceKey key, Duration limit, Exception error, boolean isPartial) {
         String message = "%s did not finish responding within %d ms".formatted(key, limit.toMillis());
         return new ServerException(new ProbeFailure(Kind.TIMEOUT, message, isPartial), 0, error);
+    }
+
+    public static boolean isReadTimeout(ServerException error) {
+        return findCause(error, SocketTimeoutException.class).isPresent();
     }
 
     public static Kind kind(Exception error, int errorNumber) {

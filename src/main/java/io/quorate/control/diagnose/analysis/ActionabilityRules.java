@@ -37,6 +37,9 @@ final class ActionabilityRules {
     /** How long a disk must be full, and the binary log must stand still, before the primary is replaced. */
     private static final Duration FULL_DISK_WAIT = Duration.ofSeconds(5);
 
+    /** How long no write may complete before a primary is replaced. A snapshot's freeze or one slow sync ends sooner. */
+    private static final Duration STALLED_DISK_WAIT = Duration.ofSeconds(30);
+
     /** With a long interval between write probes, space may have been freed since the last one. */
     private static final Duration MAX_PROOF_AGE = Duration.ofSeconds(15);
 
@@ -207,14 +210,17 @@ final class ActionabilityRules {
                     "A reachable primary is not replaced while ReplacePrimaryThatCannotWrite is off");
         }
         return facts.writeFailures()
-                .filter(failures -> failures.proofs() > 0
+                .filter(failures -> (failures.proofs() > 0
+                                || failures.stalledSince().isPresent())
                         && failures.latest().startedAt().plus(MAX_PROOF_AGE).isAfter(facts.now()))
-                .map(failures -> forProvenStorageFault(failures, facts))
+                .map(failures -> failures.proofs() > 0
+                        ? forProvenStorageFault(failures, facts)
+                        : forStalledStorage(failures, facts))
                 .orElseGet(() -> Actionability.detectionOnly(
                         facts.commitStall().equals(Optional.of(CommitStall.LOCK))
                                 ? "A session holds a lock, which does not justify a failover"
-                                : "No write probe has proved a full disk. A session may hold a lock, and a stalled"
-                                        + " disk cannot be told from a slow commit"));
+                                : "No write probe has proved a full or stalled disk. A session may hold a lock,"
+                                        + " or a commit may be slow"));
     }
 
     private static Actionability forProvenStorageFault(WriteFailures failures, Facts facts) {
@@ -235,6 +241,28 @@ final class ActionabilityRules {
         return mayGrowUnseen || failures.standstillDuration(facts.member()).compareTo(FULL_DISK_WAIT) < 0
                 ? Actionability.detectionOnly("The disk is full, but a primary is not replaced until its binary log"
                         + " has stood still for " + Confirmation.formatSeconds(FULL_DISK_WAIT))
+                : Actionability.actionable(RecoveryKind.PRIMARY, message);
+    }
+
+    /** The wait is measured between write probes, so it ends only when a new probe finds the stall. */
+    private static Actionability forStalledStorage(WriteFailures failures, Facts facts) {
+        if (!facts.isLossless()) {
+            return Actionability.detectionOnly(
+                    "The disk has stalled, but without the lossless guarantee the primary could"
+                            + " resume and acknowledge commits that its successor lacks");
+        }
+        Duration wait = max(
+                STALLED_DISK_WAIT,
+                max(confirmation(facts).window(), confirmation(facts).stallTimeout()));
+        Duration probed = Duration.between(
+                failures.stalledSince().orElseThrow(), failures.latest().startedAt());
+        Duration standstill = failures.standstillDuration(facts.member());
+        Duration duration = probed.compareTo(standstill) < 0 ? probed : standstill;
+        String message = "A test write hangs, and neither logs nor data files have advanced for "
+                + Confirmation.formatSeconds(duration);
+        return duration.compareTo(wait) < 0
+                ? Actionability.detectionOnly(
+                        message + "; the primary is replaced after " + Confirmation.formatSeconds(wait))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
 

@@ -121,7 +121,8 @@ public enum DiagnosisCode {
             null,
             "reachable and writable, but cannot commit: its disk is full or stalled, or a session holds"
                     + " a lock. The primary is replaced only if"
-                    + " `ReplacePrimaryThatCannotWrite` is enabled and the write probe proves a full disk"),
+                    + " `ReplacePrimaryThatCannotWrite` is enabled and the write probe proves a full disk,"
+                    + " or a stalled disk of a lossless primary"),
 
     PRIMARY_ROLE_NOT_RESTORED(
             "MasterRoleNotRestored",
@@ -285,7 +286,8 @@ public enum DiagnosisCode {
             ServerRole.REPLICA,
             DETECT,
             null,
-            "a replica that has made no progress for `StuckReplicaSeconds` although it has events to fetch or apply"),
+            "a replica that waits for its disk, or has made no progress for `StuckReplicaSeconds` although it has events to"
+                    + " fetch or apply"),
     REFUSES_CLIENTS(
             "RefusesClients",
             WARNING,

@@ -46,7 +46,10 @@ final class EmergencyActions {
                         .map(source -> List.of(
                                 probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to the primary")))
                         .orElse(List.of());
-            case STUCK_REPLICA -> facts.isIoThreadStuck() ? List.of(reconnectStuckReplica(facts)) : List.of();
+            case STUCK_REPLICA ->
+                facts.isIoThreadStuck() && facts.storageStall().isEmpty()
+                        ? List.of(reconnectStuckReplica(facts))
+                        : List.of();
             default ->
                 code.handling() == Handling.RECOVER_IF_CONFIRMED
                                 && actionability.kind() != Actionability.Kind.ACTIONABLE

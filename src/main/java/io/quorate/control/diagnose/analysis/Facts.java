@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.analysis;
 
+import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitStall;
 import io.quorate.model.GroupMembership;
@@ -10,6 +11,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
@@ -41,6 +43,7 @@ public final class Facts {
     private static final Duration MIN_COMMIT_STALL = LockWait.LONG_WAIT;
 
     private final Member member;
+    private final Topology topology;
     private final List<Member> replicaMembers;
     private final AnalysisSettings settings;
     private final AnalysisMemory memory;
@@ -55,6 +58,7 @@ public final class Facts {
 
     private Facts(Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
         this.member = member;
+        this.topology = topology;
         this.replicaMembers = topology.replicasOf(member.key());
         this.settings = settings;
         this.memory = memory;
@@ -341,6 +345,13 @@ public final class Facts {
         return memory.writeFailures(key()).filter(failures -> failures.latest().isFailure());
     }
 
+    /** Whether the declared guarantee keeps this primary from acknowledging a commit once its replicas are stopped. */
+    boolean isLossless() {
+        return settings.confirmation().durability().isLossless()
+                && Acknowledgers.of(member).filter(Acknowledgers::isGuaranteed).isPresent()
+                && StallPolicy.needsAcknowledgementFrom(topology, key(), Member::isLastCheckValid);
+    }
+
     /** The error that keeps the write probe from testing this server. */
     public Optional<String> writeProbeObstacle() {
         return memory.writeFailures(key())
@@ -447,7 +458,17 @@ public final class Facts {
     /** Evidence that the server is a replica with pending work that makes no progress. */
     Optional<Evidence> stallEvidence() {
         Duration duration = settings.stuckAfter();
-        return isReachable() && !duration.isZero() ? memory.stallEvidence(member, duration) : Optional.empty();
+        return storageStall()
+                .map(stall -> new Evidence(
+                        key(), member.observation().lastChecked().orElse(now), "is stalled: " + stall.describe()))
+                .or(() -> isReachable() && !duration.isZero()
+                        ? memory.stallEvidence(member, duration)
+                        : Optional.empty());
+    }
+
+    /** Present if the server is a replica that its disk holds up. Unlike other stalls, this needs no time to be certain. */
+    public Optional<ReplicaStall> storageStall() {
+        return ReplicaStall.of(member).filter(ReplicaStall::isStorageFault);
     }
 
     /**
@@ -523,11 +544,13 @@ public final class Facts {
     }
 
     /**
-     * The number of reachable direct replicas. Use only while the server is failing: the count comes from the replica
-     * reports, which are not collected for a healthy server.
+     * The number of reachable direct replicas that could notice a failure. Use only while the server is failing: the
+     * count comes from the replica reports, which are not collected for a healthy server.
      */
     public int reachableReplicaCount() {
-        return replicaReports.size() - countReplicasWith(ReplicaEvidence.UNREACHABLE);
+        return replicaReports.size()
+                - countReplicasWith(ReplicaEvidence.UNREACHABLE)
+                - countReplicasWith(ReplicaEvidence.STALLED);
     }
 
     /** The number of replicas that confirm the server's failure. */

@@ -4,6 +4,7 @@ import io.quorate.model.BinaryLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerVersion;
 import java.time.Duration;
@@ -96,7 +97,8 @@ public final class ReplicaCounts {
 
     private void addReachable(Instance instance, ReplicationChannel channel) {
         reachable++;
-        replicating += oneIf(channel.isReplicating());
+        replicating += oneIf(
+                channel.isReplicating() && instance.impairments().replicaStall().orElse(null) != ReplicaStall.RECEIVER);
         failingToConnect += oneIf(IoState.isFailingToConnect(channel));
         oracleGtid += oneIf(channel.gtidMode() == ReplicationChannel.Positioning.ORACLE_GTID);
         mariaDbGtid += oneIf(channel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID);
@@ -129,7 +131,7 @@ public final class ReplicaCounts {
         return reachable;
     }
 
-    /** Reachable replicas with both threads running. */
+    /** Reachable replicas with both threads running, unless the I/O thread cannot write. */
     public int replicating() {
         return replicating;
     }

@@ -35,6 +35,8 @@ public enum ReplicaEvidence {
     STOPPED(false, "stopped manually"),
     /** The I/O thread has an unrelated error. No evidence. */
     OTHER_ERROR(false, "failing for another reason"),
+    /** The I/O thread hangs in a write to the relay log, so it cannot notice the failure. No evidence. */
+    STALLED(false, "unable to write the relay log"),
     /** This node cannot reach the replica either. No evidence. */
     UNREACHABLE(false, "unreachable");
 

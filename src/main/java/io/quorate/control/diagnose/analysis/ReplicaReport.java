@@ -2,6 +2,7 @@ package io.quorate.control.diagnose.analysis;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import java.time.Duration;
@@ -42,6 +43,11 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
         Optional<Instant> lastSeen = replica.observation().lastSeen();
         if (!isReachable || lastSeen.isEmpty() || replica.instance().isEmpty()) {
             return ReplicaEvidence.UNREACHABLE;
+        }
+        if (ReplicaStall.stopsReceiverOf(replica)
+                && failure.filter(found -> lastSeen.get().isBefore(found.since()))
+                        .isEmpty()) {
+            return ReplicaEvidence.STALLED;
         }
         Instant notBefore = failure.map(SourceFailure::since)
                 .filter(since -> since.isAfter(memory.startedAt()))
@@ -181,6 +187,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                         + "): no evidence until the thread is started";
             case STOPPED -> "has a manually stopped I/O thread: no evidence";
             case OTHER_ERROR -> "has an unrelated I/O thread error (" + ioError() + "): no evidence";
+            case STALLED -> "has an I/O thread that cannot write to the relay log: no evidence";
             case UNREACHABLE -> "is unreachable: no evidence";
         };
     }

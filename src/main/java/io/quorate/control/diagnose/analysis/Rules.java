@@ -391,7 +391,10 @@ final class Rules {
                                 && !(f.isReplicationStoppedManually() && f.isWritableReplica())))
                         .describe(f -> f.isReplicationStoppedManually()
                                 ? "A replica makes no progress: a replication thread was stopped"
-                                : "A replica makes no progress"),
+                                : "A replica makes no progress"
+                                        + f.storageStall()
+                                                .map(stall -> ": " + stall.describe())
+                                                .orElse("")),
                 rule(REPLICA_AWAITS_SEMI_SYNC)
                         .precedes(STUCK_REPLICA)
                         .when(outsideGroup(Facts::isApplierBlockedBySemiSync))

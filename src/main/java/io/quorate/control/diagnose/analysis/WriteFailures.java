@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param since the start of the first probe
  * @param proofs how many of the latest probes in a row have proved a storage fault
  * @param provenSince the start of the first of those probes
+ * @param stalledSince the start of the first of the latest probes in a row that have found the storage stalled
  * @param standstill the first reading that showed the binary log's current position
  */
 record WriteFailures(
@@ -22,6 +23,7 @@ record WriteFailures(
         int proofs,
         Instant provenSince,
         WriteCheckResult latest,
+        Optional<Instant> stalledSince,
         Optional<Reading> standstill) {
 
     record Reading(Instance server, Instant at) {
@@ -35,7 +37,17 @@ record WriteFailures(
 
     static WriteFailures first(WriteCheckResult check) {
         return new WriteFailures(
-                check.startedAt(), 1, check.provesStorageFault() ? 1 : 0, check.startedAt(), check, Optional.empty());
+                check.startedAt(),
+                1,
+                check.provesStorageFault() ? 1 : 0,
+                check.startedAt(),
+                check,
+                stallStart(check),
+                Optional.empty());
+    }
+
+    private static Optional<Instant> stallStart(WriteCheckResult check) {
+        return check.result() == WriteCheckResult.Result.STALLED ? Optional.of(check.startedAt()) : Optional.empty();
     }
 
     /** A probe that could not run is remembered, but starts no series. */
@@ -49,13 +61,14 @@ record WriteFailures(
                 check.provesStorageFault() ? proofs + 1 : 0,
                 proofs > 0 ? provenSince : check.startedAt(),
                 check,
+                stallStart(check).map(stalledSince::orElse),
                 standstill);
     }
 
     WriteFailures updatedWith(Member member) {
         return !latest.isFailure() || standstillOf(member).isPresent()
                 ? this
-                : new WriteFailures(since, attempts, proofs, provenSince, latest, readingOf(member));
+                : new WriteFailures(since, attempts, proofs, provenSince, latest, stalledSince, readingOf(member));
     }
 
     /** For how long probes have shown the same position. An unreadable position counts as one position. */

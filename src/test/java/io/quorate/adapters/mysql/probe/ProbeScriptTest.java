@@ -170,8 +170,16 @@ class ProbeScriptTest {
     }
 
     @Test
-    void aReplicaTimesOutIfSomethingOtherThanSemiSyncBlocksTheBinlogStatusQuery() {
+    void aBlockedBinlogStatusQueryIsEvidenceAboutAReplica() throws SQLException {
         session.withRows("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
+        session.blockedStatements.add("SHOW MASTER STATUS");
+
+        assertThat(script.run(session).commitStall()).contains(CommitStall.BINARY_LOG);
+    }
+
+    @Test
+    void aMultiSourceReplicaTimesOutIfSomethingOtherThanSemiSyncBlocksTheBinlogStatusQuery() {
+        session.withRows("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"), Row.of("Source_Host", "db9"));
         session.blockedStatements.add("SHOW MASTER STATUS");
         assertThatThrownBy(() -> script.run(session))
                 .isInstanceOfSatisfying(

@@ -2,6 +2,7 @@ package io.quorate.control.diagnose.analysis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.WriteCheckResult;
@@ -92,6 +93,39 @@ class CommitStallTest {
         }
         AnalysisSettings settings =
                 AnalysisSettingsFixtures.withReplacePrimaryThatCannotWrite(AnalysisSettings.DEFAULT, true);
+
+        assertThat(verdict(Analyzer.analyze(topology, settings, memory, now))).isEqualTo(expected);
+    }
+
+    /** Twelve write probes, four seconds apart. The sixth has its own result. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        STALLED | still | LOSSLESS  | 1 | ACTIONABLE
+        FAILED  | still | LOSSLESS  | 1 | DETECTION_ONLY
+        STALLED | grows | LOSSLESS  | 1 | no diagnosis
+        STALLED | still | LOSSLESS  | 0 | DETECTION_ONLY
+        STALLED | still | UNMANAGED | 1 | DETECTION_ONLY
+        """)
+    void aStalledDiskEndsOnlyALosslessPrimary(
+            WriteCheckResult.Result sixthResult, String log, DurabilityPolicy.Mode mode, int count, String expected) {
+        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH);
+        Instant now = Topologies.NOW;
+        Topology topology = Topologies.parse("db1 primary\n+ db2");
+        for (int probe = 1; probe <= 12; probe++) {
+            now = now.plusSeconds(4);
+            topology = Topologies.parse(
+                    "db1 primary semi-sync-active semi-sync-timeout=50d clients=1 binlog=binlog.000009:"
+                            + (log.equals("grows") ? 100 * probe : 4) + " tag=acknowledgers=count:" + count
+                            + ";required:1;servers:db2:3306\n+ db2 semi-sync-replica",
+                    now);
+            WriteCheckResult.Result result = probe == 6 ? sixthResult : WriteCheckResult.Result.STALLED;
+            memory = memory.updatedWith(new WriteCheckResult(Topologies.key("db1"), now, result, ""))
+                    .updatedWith(topology);
+        }
+        DurabilityPolicy policy = new DurabilityPolicy(mode, 1, true);
+        AnalysisSettings settings = AnalysisSettingsFixtures.withConfirmation(
+                AnalysisSettingsFixtures.withReplacePrimaryThatCannotWrite(AnalysisSettings.DEFAULT, true),
+                new Confirmation(1, Duration.ZERO, 1, Duration.ofSeconds(8), false, policy));
 
         assertThat(verdict(Analyzer.analyze(topology, settings, memory, now))).isEqualTo(expected);
     }

@@ -13,6 +13,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReservedTags;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
@@ -107,7 +108,10 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
             return member.observation().failed(e.failure(), startedAt, tasks.instant());
         }
         Observation observation = member.observation()
-                .succeeded(withDerivedState(instance, member.instance()), startedAt, tasks.instant());
+                .succeeded(
+                        withDerivedState(withLastingStall(instance, member), member.instance()),
+                        startedAt,
+                        tasks.instant());
         return member.observation().multiSource().isPresent() || ClusterScope.isMultiSource(instance)
                 ? observation.withClusterView(
                         ClusterScope.of(knownTopology)
@@ -121,6 +125,17 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
         connections.to(member.key()).close();
         String message = member.key() + " did not answer within " + timeout.toSeconds() + " s";
         return member.observation().failed(new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, false), startedAt, now);
+    }
+
+    /** Most stalls show only in consecutive probes on one connection. */
+    private static Instance withLastingStall(Instance probed, Member member) {
+        Optional<ReplicaStall> stall = member.instance()
+                .filter(earlier -> probed.impairments().replicaStall().isEmpty())
+                .flatMap(earlier ->
+                        earlier.impairments().replicaStall().filter(found -> found.persists(earlier, probed)));
+        return stall.isEmpty()
+                ? probed
+                : probed.withImpairments(probed.impairments().withReplicaStall(stall));
     }
 
     /**

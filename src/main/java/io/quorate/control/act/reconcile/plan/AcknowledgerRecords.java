@@ -7,6 +7,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
@@ -41,7 +42,7 @@ record AcknowledgerRecords(
         return stored.orElse(Acknowledgers.NONE)
                 .plus(chosen)
                 .plus(keys(cluster.mayAcknowledge()))
-                .plus(cluster.hasOtherClients() ? keys(cluster.unreachableReplicas()) : List.of())
+                .plus(cluster.hasOtherClients() ? keys(cluster.silentReplicas()) : List.of())
                 .withCountAtMost(
                         primary.isReadOnly()
                                 ? Integer.MAX_VALUE
@@ -80,23 +81,27 @@ record AcknowledgerRecords(
      * The primary stays connected to a frozen replica until the socket's buffers are full, which can take hours. That
      * replica may hold the only copy of a commit meanwhile, so no failover would be possible.
      */
-    Optional<DurabilityStep> disconnectUnreachable(Acknowledgers record) {
+    Optional<DurabilityStep> disconnectSilent(Acknowledgers record) {
         boolean isUseful = record.isGuaranteed()
                 && cluster.hasOtherClients()
                 && cluster.acknowledging().size() >= cluster.awaitedCount();
-        return cluster.unreachableReplicas().stream()
+        return cluster.silentReplicas().stream()
                 .filter(replica -> isUseful && record.servers().contains(replica.key()))
-                .filter(replica -> !wasDisconnectedInThisOutage(replica) && hasBeenUnreachableForLong(replica))
-                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> !wasDisconnectedInThisOutage(replica) && isSilentForGood(replica))
                 .findFirst()
-                .map(replica -> new DurabilityStep.Disconnect(replica, "it is unreachable"));
+                .flatMap(replica -> replica.instance()
+                        .map(server -> new DurabilityStep.Disconnect(
+                                server,
+                                ReplicaStall.of(replica)
+                                        .map(ReplicaStall::describe)
+                                        .orElse("it is unreachable"))));
     }
 
     private SortedSet<InstanceKey> serversToKeep(SemiSyncCluster probed, Acknowledgers record) {
         SortedSet<InstanceKey> servers = new TreeSet<>(chosen);
         servers.addAll(keys(probed.mayAcknowledge()));
-        probed.unreachableReplicas().stream()
-                .filter(replica -> probed.hasOtherClients() || !hasBeenUnreachableForLong(replica))
+        probed.silentReplicas().stream()
+                .filter(replica -> probed.hasOtherClients() || !isSilentForGood(replica))
                 .forEach(replica -> servers.add(replica.key()));
         servers.retainAll(record.servers());
         return servers;
@@ -106,8 +111,14 @@ record AcknowledgerRecords(
         Instant disconnectedAt = disconnectTimes.getOrDefault(replica.key(), Instant.MIN);
         return replica.observation()
                 .failingSince()
-                .filter(disconnectedAt::isAfter)
-                .isPresent();
+                // The probes of a stalled replica can succeed, and then do not show when its outage began.
+                .orElse(now.minus(UNREACHABLE_GRACE_PERIOD))
+                .isBefore(disconnectedAt);
+    }
+
+    /** A stalled I/O thread cannot reconnect, so it needs no grace period. */
+    private boolean isSilentForGood(Member replica) {
+        return ReplicaStall.stopsReceiverOf(replica) || hasBeenUnreachableForLong(replica);
     }
 
     /** A disconnect restarts the period, because a replica that only Quorate cannot reach connects again. */

@@ -15,6 +15,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
@@ -150,7 +151,7 @@ public final class DurabilityPlanner {
                 .or(() -> reconnectAfterRestart(record))
                 .or(() -> disableReplicaSide(server -> isSurplus(server, chosen)))
                 .or(() -> disconnectBrokenReplica(chosen))
-                .or(() -> records.disconnectUnreachable(record).filter(step -> mayChange(primary.key())))
+                .or(() -> records.disconnectSilent(record).filter(step -> mayChange(primary.key())))
                 .or(() -> records.strengthen(record, earlier))
                 .or(this::prepareForPromotion);
     }
@@ -290,8 +291,10 @@ public final class DurabilityPlanner {
                 && (isReplaced || !cluster.choice().isSuitable(server));
     }
 
+    /** Skips a stalled I/O thread, which cannot be restarted. On MySQL, it would fail when it reconnects with another setting. */
     private Optional<DurabilityStep> disableReplicaSide(Predicate<Member> condition) {
         return changeableServers()
+                .filter(server -> !ReplicaStall.stopsReceiverOf(server))
                 .filter(server -> semiSync(server).replicaEnabled()
                         || channelToReconnect(server).isPresent())
                 .filter(condition)

@@ -50,6 +50,8 @@ public final class DurabilityRules {
                 && before.isReplicating()
                 && after.isReplicating()
                 && before.semiSync().equals(after.semiSync())
+                && before.impairments().replicaStall().isEmpty()
+                && after.impairments().replicaStall().isEmpty()
                 && previous.upstream().equals(latest.upstream())
                 && ServerFacts.tag(state, latest.key(), Acknowledgers.TAG).isEmpty();
     }
@@ -151,7 +153,7 @@ public final class DurabilityRules {
         return enforcesLosslessPolicy(cluster)
                 && !primary.semiSync().hasTooFewReplicas()
                 && primary.impairments().commitStall().isEmpty()
-                && cluster.unreachableReplicas().isEmpty()
+                && cluster.silentReplicas().isEmpty()
                 && !correctsRecord;
     }
 

@@ -238,6 +238,11 @@ public final class RecoveryContext implements AutoCloseable {
         return writers.to(server);
     }
 
+    /** For a change on a connection from {@link #openWriter} that the recovery's intent must undo. */
+    public void noteChangeOf(InstanceKey server) {
+        changedServers.add(server);
+    }
+
     /** A separate connection for a change outside the recovery's thread. The caller closes it. */
     public ServerWriter openWriter(InstanceKey server, Duration timeout) {
         return gateways.forChanges(server, claim, timeout);

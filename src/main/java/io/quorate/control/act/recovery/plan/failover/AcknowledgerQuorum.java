@@ -4,19 +4,24 @@ import io.quorate.base.text.Plurals;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ApplierSettings;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord.Loss;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -108,7 +113,9 @@ public final class AcknowledgerQuorum {
     List<String> doubts(Measurement measurement, CandidateSet candidateSet, CatchUp catchUp, Optional<Loss> loss) {
         List<String> doubts = new ArrayList<>(doubts(key -> doubtFromProbes(key)
                 .or(() -> doubtFromMeasurement(key, measurement))
-                .or(() -> doubtFromPosition(key, candidateSet, catchUp))));
+                .or(() -> isSilenced(key)
+                        ? doubtAboutSilenced(key, candidateSet, catchUp)
+                        : doubtFromPosition(key, candidateSet, catchUp))));
         // The members vouch only for the failed primary's own commits: their move to it discarded their relay logs.
         failure.takeovers().demotedPrimaries().stream()
                 .filter(key -> !measurement.positions().containsKey(key)
@@ -142,6 +149,21 @@ public final class AcknowledgerQuorum {
         if (replica == null) {
             return Optional.of("has left the cluster");
         }
+        Optional<Instant> stalledSince = ReplicaStall.hiddenSince(replica);
+        if (stalledSince.isPresent()) {
+            if (!isSilenced(key)) {
+                return Optional.of("has a stalled I/O thread whose connection could not be ended");
+            }
+            // Whatever the replica has acknowledged was then in the primary's binary log at that probe.
+            return failure.failedMember()
+                            .observation()
+                            .lastSeen()
+                            .filter(stalledSince.get()::isBefore)
+                            .isPresent()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "has a stalled I/O thread that hides its position, and may have received commits after the primary's last probe");
+        }
         if (!replica.isLastCheckValid()) {
             return Optional.of("is unreachable");
         }
@@ -165,7 +187,50 @@ public final class AcknowledgerQuorum {
                 .isPresent();
     }
 
-    private static Optional<String> doubtFromMeasurement(InstanceKey key, Measurement measurement) {
+    private boolean isSilenced(InstanceKey key) {
+        return failure.silencedReplicas().contains(key);
+    }
+
+    /** The freeze has no final position of such a replica, so its latest probe decides. */
+    private Optional<String> doubtAboutSilenced(InstanceKey key, CandidateSet candidateSet, CatchUp catchUp) {
+        Member replica = failure.topology().member(key).orElseThrow();
+        boolean isCovered = replica.isLastCheckValid()
+                ? CandidateSet.of(
+                                failure,
+                                Map.of(
+                                        key,
+                                        ReplicaPosition.of(replica.instance().orElseThrow())))
+                        .candidates()
+                        .stream()
+                        .anyMatch(candidate -> isCovered(candidate, catchUp))
+                : candidateSet.candidates().stream()
+                        .anyMatch(other -> hasReadLastProbedEnd(other) && isCovered(other, catchUp));
+        return isCovered
+                ? Optional.empty()
+                : Optional.of("is stalled, and may have received transactions that the successor cannot get");
+    }
+
+    /**
+     * Compares coordinates, because MySQL's {@code gtid_executed} lacks the commits that are acknowledged but not complete.
+     * The forecast for a running primary assumes that the replica gets there.
+     */
+    private boolean hasReadLastProbedEnd(Candidate replica) {
+        BinlogCoordinates end = failure.failedMember()
+                .instance()
+                .map(primary -> primary.binaryLog().coordinates())
+                .orElse(BinlogCoordinates.NONE);
+        ReplicationChannel channel = replica.channel();
+        return !end.isEmpty()
+                && channel.source().equals(failure.failed())
+                && (channel.readCoordinates().equals(end)
+                        || channel.readCoordinates().isAfter(end)
+                        || failure.reprobedPositions().isEmpty());
+    }
+
+    private Optional<String> doubtFromMeasurement(InstanceKey key, Measurement measurement) {
+        if (isSilenced(key)) {
+            return Optional.empty();
+        }
         return measurement.connectingReplicas().contains(key)
                 ? Optional.of("has not stopped its I/O thread")
                 : Optional.ofNullable(measurement.failures().get(key)).map(reason -> "has failed (" + reason + ")");

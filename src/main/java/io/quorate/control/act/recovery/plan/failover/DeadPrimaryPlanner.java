@@ -87,7 +87,7 @@ public final class DeadPrimaryPlanner {
                 && preview(failure) instanceof Refusal predictedRefusal) {
             return predictedRefusal;
         }
-        return refusal.or(() -> refusalForLackOfQuorum(failure, readFailures))
+        return refusal.or(() -> refusalForLackOfQuorum(failure.withHiddenReplicasSilenced(), readFailures))
                 .or(() -> refusalForSuspendedGuarantee(failure))
                 .or(() -> refusalForRequiredGtids(failure))
                 .<Preparation>map(r -> r)
@@ -184,7 +184,7 @@ public final class DeadPrimaryPlanner {
      */
     public PlanResult preview(PrimaryFailure failure) {
         return decide(
-                failure,
+                failure.withHiddenReplicasSilenced(),
                 Measurement.of(expectedPositions(failure)),
                 failure.areAllReplicasDisconnected() ? Positions.DISCONNECTED : Positions.CHANGING);
     }

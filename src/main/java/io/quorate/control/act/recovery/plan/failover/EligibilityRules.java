@@ -150,7 +150,7 @@ final class EligibilityRules {
                 case DATA_ERROR -> new Objection(text, Drawback.DATA_ERROR);
                 case UNREACHED_BY_PROXY -> new Objection(text, Drawback.UNREACHED_BY_PROXY);
                 case DOWNTIMED -> new Objection(text, Drawback.DOWNTIMED);
-                case OFFLINE_MODE, APPLIER_BLOCKED, LOCK_HELD -> new Objection(text, Drawback.BLOCKED);
+                case OFFLINE_MODE, APPLIER_STALLED, APPLIER_BLOCKED, LOCK_HELD -> new Objection(text, Drawback.BLOCKED);
                 default -> new Objection(text, Drawback.MINOR_FLAW);
             };
         }

@@ -6,6 +6,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
@@ -32,6 +33,8 @@ import java.util.Set;
  * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its
  *     last probe is known
  * @param required the transactions that earlier recoveries have found, and that the failed server's last probe does not show
+ * @param silencedReplicas replicas that could not be stopped, but whose connection to the failed server was ended. Their
+ *     probes in {@code topology} are newer than that
  */
 public record PrimaryFailure(
         Topology topology,
@@ -42,9 +45,10 @@ public record PrimaryFailure(
         Optional<InstanceKey> otherCoPrimary,
         Optional<LastWrites> finalWrites,
         RecentTakeovers takeovers,
-        Optional<GtidSet> required) {
-
+        Optional<GtidSet> required,
+        Set<InstanceKey> silencedReplicas) {
     public PrimaryFailure {
+        silencedReplicas = Set.copyOf(silencedReplicas);
         reprobedPositions = Map.copyOf(reprobedPositions);
         stoppedByRecovery = Set.copyOf(stoppedByRecovery);
 
@@ -64,7 +68,8 @@ public record PrimaryFailure(
                 Optional.empty(),
                 Optional.empty(),
                 RecentTakeovers.NONE,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
@@ -77,7 +82,8 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 finalWrites,
                 takeovers,
-                required);
+                required,
+                silencedReplicas);
     }
 
     /** @param recoveries the whole recovery history */
@@ -92,7 +98,33 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 finalWrites,
                 RecentTakeovers.of(topology, failedMember(), recoveries, statuses),
-                required);
+                required,
+                silencedReplicas);
+    }
+
+    public PrimaryFailure withSilenced(InstanceKey replica) {
+        Set<InstanceKey> replicas = new HashSet<>(silencedReplicas);
+        replicas.add(replica);
+        return new PrimaryFailure(
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites,
+                takeovers,
+                required,
+                replicas);
+    }
+
+    /** For a prediction: assumes that the failover will silence each replica whose stalled I/O thread hides its status. */
+    PrimaryFailure withHiddenReplicasSilenced() {
+        PrimaryFailure expected = this;
+        for (Member replica : topology.replicasOf(failed)) {
+            expected = ReplicaStall.hiddenSince(replica).isPresent() ? expected.withSilenced(replica.key()) : expected;
+        }
+        return expected;
     }
 
     public PrimaryFailure withTopology(Topology newTopology) {
@@ -105,7 +137,8 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 finalWrites,
                 takeovers,
-                required);
+                required,
+                silencedReplicas);
     }
 
     public PrimaryFailure withReprobedPositions(Map<InstanceKey, ReplicaPosition> positions) {
@@ -118,7 +151,8 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 finalWrites,
                 takeovers,
-                required);
+                required,
+                silencedReplicas);
     }
 
     /**
@@ -143,7 +177,8 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 Optional.of(lastWrites),
                 takeovers,
-                required);
+                required,
+                silencedReplicas);
     }
 
     /** Adds what the cluster's intent requires. The planner judges the transactions of the last probe by other rules. */
@@ -159,7 +194,8 @@ public record PrimaryFailure(
                 otherCoPrimary,
                 finalWrites,
                 takeovers,
-                unprobed);
+                unprobed,
+                silencedReplicas);
     }
 
     /**
@@ -191,7 +227,8 @@ public record PrimaryFailure(
                 key,
                 finalWrites,
                 takeovers,
-                required);
+                required,
+                silencedReplicas);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */
@@ -243,6 +280,18 @@ public record PrimaryFailure(
                         .flatMap(candidate -> candidate.receivedProgress().stream())
                         .anyMatch(received -> received.covers(primaryProgress)))
                 .isPresent();
+    }
+
+    /** Whether a replica has everything that the other one has received from the failed server; false if that is unknown. */
+    public boolean hasReceivedAllOf(ReplicaPosition replica, ReplicaPosition other) {
+        Map<InstanceKey, ReplicationProgress> progress = new HashMap<>();
+        CandidateSet.of(this, Map.of(replica.key(), replica, other.key(), other))
+                .candidates()
+                .forEach(candidate ->
+                        candidate.storedProgress().ifPresent(stored -> progress.put(candidate.key(), stored)));
+        ReplicationProgress own = progress.get(replica.key());
+        ReplicationProgress needed = progress.get(other.key());
+        return own != null && needed != null && own.covers(needed);
     }
 
     /**

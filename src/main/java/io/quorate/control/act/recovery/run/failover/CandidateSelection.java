@@ -30,6 +30,7 @@ final class CandidateSelection {
     private final PhaseTimer phaseTimer;
     private final BlockedCandidates blockedCandidates;
     private final ApplierRetry applierRetry;
+    private final StalledAcknowledgers stalledAcknowledgers;
 
     CandidateSelection(
             RecoveryContext context,
@@ -46,6 +47,7 @@ final class CandidateSelection {
         this.phaseTimer = phaseTimer;
         this.blockedCandidates = new BlockedCandidates(context, planner);
         this.applierRetry = new ApplierRetry(context, state);
+        this.stalledAcknowledgers = new StalledAcknowledgers(context, state);
     }
 
     /** Runs again each time that a candidate has failed. */
@@ -68,6 +70,7 @@ final class CandidateSelection {
             Measurement earlier = state.measurement;
             state.measurement = earlier.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
             new IndirectReplicas(context, planner, state).dropSourcesThatLostTransactions(earlier);
+            stalledAcknowledgers.silence();
         } while (addStartedReplicas()
                 || oldPrimary.waitIfOnlyStalled(state.measurement)
                 || new IndirectReplicas(context, planner, state).addToFreeze()

@@ -166,7 +166,8 @@ public final class PrimaryFailover implements Procedure {
         phaseTimer.enter(FailoverPhase.INSPECT);
         Topology topology = ReturnedReplicas.probe(context, state.failure.topology(), state.failure.failed());
         state.failure = state.failure.withTopology(QueryRetry.run(context, topology, state.failure.failed()));
-        if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
+        Preparation expected = planner.prepare(state.failure);
+        if (expected instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
             state.proposeStop(expectedFreeze);
         }
@@ -181,13 +182,16 @@ public final class PrimaryFailover implements Procedure {
         state.failure = state.failure.withReprobedPositions(
                 measurement.withBlockages(state.blockedReplicas).positions());
         Optional<String> evidence = tasks.await(returnCheck);
-        if (evidence.isEmpty()) {
-            evidence = oldPrimary.recheckReplicas(measurement, intentWriter);
-        }
-
         Preparation preparation = planner.prepare(state.failure, measurement.failures());
         if (preparation instanceof Freeze plannedFreeze) {
             state.freeze = plannedFreeze;
+            if (expected instanceof Refusal) {
+                state.proposeStop(plannedFreeze);
+            }
+        }
+        // The recheck may stop a replica, which needs an intent.
+        if (evidence.isEmpty() && (expected instanceof Freeze || preparation instanceof Freeze)) {
+            evidence = oldPrimary.recheckReplicas(measurement, intentWriter);
         }
         if (evidence.isPresent()) {
             throw primaryBackBeforeFreeze(evidence.get());

@@ -24,7 +24,8 @@ final class ReturnedReplicas {
 
     /** Returns the topology with new probes of those that answer. */
     static Topology probe(RecoveryContext context, Topology topology, InstanceKey failedPrimary) {
-        return withMoved(context, withRestarted(context, topology, failedPrimary), failedPrimary);
+        Topology probed = StalledAcknowledgers.probeHidden(context, topology, failedPrimary);
+        return withMoved(context, withRestarted(context, probed, failedPrimary), failedPrimary);
     }
 
     /** The diagnosis of a new primary can come before the first probe of a replica that its promotion has moved. */
