@@ -121,7 +121,7 @@ public enum FindingCode {
     REWIND_NOT_READY(
             INFO,
             OUTSIDE,
-            "The policy is `onReturn=rewind`, but a server lacks a version, setting or privilege for that."),
+            "The policy is `onReturn=rewind`, but a table, version, setting or privilege would need a copy instead."),
     STRUCTURE_WARNING(INFO, OUTSIDE, "The topology has a structure warning, such as mixed binary log formats."),
 
     NO_QUORUM(CRITICAL, OUTSIDE, "The node has no leader or no healthy majority, so no failover is possible."),

@@ -21,7 +21,7 @@ record AutomaticErasureRules(Erasure erasure, ErasureFacts facts) {
             return refuse("there is no record of the server that a recovery left behind at " + erasure.server());
         }
         // The proof that a rewind needs also covers a replica that has fetched the same transactions.
-        if (!failure.recovery().failure().key().equals(erasure.server()) && !erasure.isRewind()) {
+        if (!failure.recovery().failure().key().equals(erasure.server()) && !erasure.isOrReplacesRewind()) {
             return refuse(
                     erasure.server() + " is not the server that failed, and only that one is erased automatically");
         }
