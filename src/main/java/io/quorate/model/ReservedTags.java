@@ -17,7 +17,7 @@ public final class ReservedTags {
     public static final String ISOLATION_FENCE = "isolation-fence";
 
     /** Occurs only in stores up to log format 7, on a failed primary. It proves nothing, and is removed at the rejoin. */
-    public static final String LOSSLESS_UNTIL = "lossless-until";
+    public static final String LOSSLESS_UNTIL_TAG = "lossless-until";
 
     /** Marks a replica whose I/O thread Quorate stops and starts. */
     public static final String FORCED_RECONNECT_TAG = "forced-reconnect";
@@ -63,7 +63,7 @@ public final class ReservedTags {
             new Row(LostCommits.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(RelaxedSyncing.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(LostTransactions.INTACT_TAG, OnRestore.DROP, OnRequest.REMOVE),
-            new Row(LOSSLESS_UNTIL, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(LOSSLESS_UNTIL_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(WAS_WRITABLE_TAG, OnRestore.DROP, OnRequest.REMOVE),
             new Row(SemiSyncSettings.PENDING_TAG, OnRestore.DROP, OnRequest.REMOVE),

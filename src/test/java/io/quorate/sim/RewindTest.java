@@ -327,7 +327,7 @@ class RewindTest {
             SimLog log = sim.awaitLeader().log();
             sim.await(log.propose(new LosslessEndChange.DropLosslessEnd(oldPrimary.key(), end.recoveryUid()))
                     .toCompletableFuture());
-            sim.await(log.propose(new MetadataChange.PutTag(oldPrimary.key(), ReservedTags.LOSSLESS_UNTIL, tag))
+            sim.await(log.propose(new MetadataChange.PutTag(oldPrimary.key(), ReservedTags.LOSSLESS_UNTIL_TAG, tag))
                     .toCompletableFuture());
 
             restartOldPrimary();

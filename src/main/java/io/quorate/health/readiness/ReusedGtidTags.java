@@ -29,7 +29,7 @@ final class ReusedGtidTags {
 
     /** What is known about a failed primary's transactions. It is of no use once that server has rejoined. */
     private static final List<String> TAGS_OF_FORMER_PRIMARIES =
-            List.of(LostTransactions.INTACT_TAG, ReservedTags.LOSSLESS_UNTIL);
+            List.of(LostTransactions.INTACT_TAG, ReservedTags.LOSSLESS_UNTIL_TAG);
 
     private ReusedGtidTags() {}
 

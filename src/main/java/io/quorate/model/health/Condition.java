@@ -70,7 +70,7 @@ public enum Condition {
             ReservedTags.WAS_WRITABLE_TAG,
             LostCommits.TAG,
             LostTransactions.INTACT_TAG,
-            ReservedTags.LOSSLESS_UNTIL,
+            ReservedTags.LOSSLESS_UNTIL_TAG,
             RelaxedSyncing.TAG,
             SemiSyncSettings.PENDING_TAG,
             RepairProgress.TAG,

@@ -130,7 +130,7 @@ class ReleasedStoresTest {
     private static void assertOldProofIsKeptButIgnored(ReplicatedState state) {
         assertThat(state.metadata().tags().values())
                 .anySatisfy(tags ->
-                        assertThat(tags.get(ReservedTags.LOSSLESS_UNTIL)).contains(";gtids:"));
+                        assertThat(tags.get(ReservedTags.LOSSLESS_UNTIL_TAG)).contains(";gtids:"));
         assertThat(state.metadata().losslessEnds()).isEmpty();
     }
 
