@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import io.quorate.demo.sandbox.StallableLink;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
@@ -133,7 +133,9 @@ class BinlogReadersIT {
 
         link.stallOnly("repl");
         awaitThat("a commit waits")
-                .until(() -> primary.queryOne("SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'").isPresent());
+                .until(() -> primary.queryOne(
+                                "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
+                        .isPresent());
         awaitThat("Debezium has a commit that waits for a replica").until(() -> {
             Set<Long> unacknowledged = new HashSet<>(debezium.orders());
             unacknowledged.removeAll(earlierOrders);

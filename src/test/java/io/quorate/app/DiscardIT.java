@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import io.quorate.demo.sandbox.StallableLink;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
@@ -84,7 +84,8 @@ class DiscardIT {
         primary.kill();
         link.cut();
         assertThat(commit.handle((result, failure) -> failure).join()).isNotNull();
-        SandboxServer successor = fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+        SandboxServer successor =
+                fixture.server(fixture.awaitRecovery().successor().orElseThrow());
         link.restore();
         return successor;
     }

@@ -1,24 +1,22 @@
 package io.quorate.app;
 
-import io.quorate.demo.sandbox.SandboxTopology;
-import java.util.stream.Collectors;
-import java.util.List;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.Acknowledgers;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +39,7 @@ class OrdinarySchemaIT {
                 "InstancePollSeconds", 1);
         CopyHosts hosts = new CopyHosts(distribution, folder);
         try (FailoverFixture fixture = FailoverFixture.startWithSettingsFor(
- distribution,
+                        distribution,
                         builder ->
                                 builder.behindStallableLinks().replicas(2).with(LosslessSemiSync.options(distribution)),
                         servers -> withColdCopies(hosts, servers, settings));
@@ -60,7 +58,6 @@ class OrdinarySchemaIT {
             crashDuring(fixture, "DELETE FROM app.orders");
 
             awaitThat("the copy has finished")
-                    
                     .until(() -> lastCopy(fixture, oldPrimary).isPresent());
             PendingCopy copy = lastCopy(fixture, oldPrimary).orElseThrow();
             assertThat(copy.request().options().replacesRewind()).isTrue();
@@ -73,7 +70,8 @@ class OrdinarySchemaIT {
     /** The shipped hook refuses a server behind a link, because that server has another port. MySQL uses no hook. */
     private static Map<String, ?> withColdCopies(CopyHosts hosts, SandboxTopology servers, Map<String, ?> settings) {
         String hook = servers.replicas().stream()
-                .map(donor -> donor.port() + ") " + hosts.coldCopyHook(donor, servers.primary()).replace("rm /", "rm -f /") + ";;")
+                .map(donor -> donor.port() + ") "
+                        + hosts.coldCopyHook(donor, servers.primary()).replace("rm /", "rm -f /") + ";;")
                 .collect(Collectors.joining(" ", "case $QUORATE_DONOR_PORT in ", " esac"));
         Map<String, Object> all = hosts.settings(settings);
         all.put("CopyProcesses", List.of(hook));

@@ -2,11 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.adapters.hooks.DataCopy;
-import io.quorate.config.hooks.HookDefinition;
-import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
-import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.MetadataChange;
@@ -24,7 +20,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.RejectedUndo;
-import io.quorate.sim.server.SimCloning;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;

@@ -3,7 +3,6 @@ package io.quorate.control.act.reconcile.plan;
 import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.Discards;
 import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.gtid.RetireGtids;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Discard;
 import io.quorate.model.Instance;

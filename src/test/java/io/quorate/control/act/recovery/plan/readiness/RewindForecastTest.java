@@ -2,12 +2,12 @@ package io.quorate.control.act.recovery.plan.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.DurabilityPolicy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures;
-import io.quorate.control.diagnose.analysis.AnalysisSettings;
-import io.quorate.model.Topologies;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
+import io.quorate.control.diagnose.analysis.AnalysisSettings;
+import io.quorate.model.DurabilityPolicy;
+import io.quorate.model.Topologies;
 import io.quorate.model.rewind.SchemaSurvey;
 import io.quorate.model.rewind.SchemaSurvey.Obstacle;
 import io.quorate.model.rewind.SchemaSurvey.Reason;
@@ -26,7 +26,8 @@ class RewindForecastTest {
         RecoveryPolicy lossless = RecoveryPolicyFixtures.withDurability(
                 ReadinessFixtures.RECOVER_ALL, new DurabilityPolicy(DurabilityPolicy.Mode.of("lossless"), 1, true));
         RecoveryPolicy policy = RecoveryPolicyFixtures.withLostServers(
-                lossless, RecoveryPolicyFixtures.withRejoinMode(lossless.lostServers(), RecoveryPolicy.RejoinMode.REWIND));
+                lossless,
+                RecoveryPolicyFixtures.withRejoinMode(lossless.lostServers(), RecoveryPolicy.RejoinMode.REWIND));
         return new ReadinessEvaluator.Rules(
                 policy,
                 AnalysisSettings.DEFAULT,
@@ -38,7 +39,8 @@ class RewindForecastTest {
 
     private static List<Warning> warnings(ReadinessEvaluator.Rules rules) {
         RecoveryGate.GateState gate = new RecoveryGate.GateState(false, List.of(), Map.of());
-        return Readiness.of(ReadinessFixtures.of("a\n+ b\n+ c", rules, gate, Optional.of("node1"))).warnings();
+        return Readiness.of(ReadinessFixtures.of("a\n+ b\n+ c", rules, gate, Optional.of("node1")))
+                .warnings();
     }
 
     @ParameterizedTest
@@ -50,11 +52,14 @@ class RewindForecastTest {
         "10.11.6-MariaDB, CASCADE, false, false, false",
         "10.11.6-MariaDB, ENGINE_WITH_DATA, false, true, true"
     })
-    void saysWhetherACopyIsPossible(String version, Reason reason, boolean lacksGrants, boolean hasHooks, boolean canCopy) {
-        SchemaSurvey survey = new SchemaSurvey(List.of(), List.of(new Obstacle("shop.orders", reason)), false, lacksGrants);
+    void saysWhetherACopyIsPossible(
+            String version, Reason reason, boolean lacksGrants, boolean hasHooks, boolean canCopy) {
+        SchemaSurvey survey =
+                new SchemaSurvey(List.of(), List.of(new Obstacle("shop.orders", reason)), false, lacksGrants);
 
         RewindForecast forecast = RewindForecast.of(
-                        Topologies.parse("a version=" + version + "\n+ b version=" + version), rules(survey, hasHooks, true))
+                        Topologies.parse("a version=" + version + "\n+ b version=" + version),
+                        rules(survey, hasHooks, true))
                 .orElseThrow();
 
         assertThat(forecast.problem()).contains("shop.orders");
@@ -63,8 +68,12 @@ class RewindForecastTest {
 
     @Test
     void warnsOnlyIfSomethingIsInTheWayOrUnknown() {
-        assertThat(warnings(rules(PLAIN, false, true))).extracting(Warning::kind).doesNotContain(Warning.Kind.REWIND_NOT_READY, Warning.Kind.TABLE_WITHOUT_KEY);
-        assertThat(warnings(rules(PLAIN, false, false))).extracting(Warning::kind).contains(Warning.Kind.REWIND_NOT_READY);
+        assertThat(warnings(rules(PLAIN, false, true)))
+                .extracting(Warning::kind)
+                .doesNotContain(Warning.Kind.REWIND_NOT_READY, Warning.Kind.TABLE_WITHOUT_KEY);
+        assertThat(warnings(rules(PLAIN, false, false)))
+                .extracting(Warning::kind)
+                .contains(Warning.Kind.REWIND_NOT_READY);
         assertThat(warnings(rules(new SchemaSurvey(List.of(), List.of(), true, false), false, true)))
                 .extracting(Warning::kind)
                 .contains(Warning.Kind.REWIND_NOT_READY);

@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.plan.gtid;
+package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Uses up discarded GTIDs on the primary, from where they reach the server that would otherwise issue them again. It runs only once
  * that server has lost the original transactions, which would otherwise look replicated.
  */
-public record RetireGtids(InstanceKey key, Discard discard) implements SingleServerOperation {
+record RetireGtids(InstanceKey key, Discard discard) implements SingleServerOperation {
 
     /** Limits how long one run holds the primary's lock. */
     private static final int MAX_COMMITS = 500;
@@ -43,7 +43,7 @@ public record RetireGtids(InstanceKey key, Discard discard) implements SingleSer
     }
 
     /** A commit that waits for missing replicas would hold the lock that their return needs. */
-    public static boolean canCommit(Instance primary) {
+    static boolean canCommit(Instance primary) {
         return !primary.isReadOnly() && !primary.semiSync().hasTooFewReplicas();
     }
 
