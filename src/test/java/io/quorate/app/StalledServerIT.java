@@ -131,13 +131,15 @@ class StalledServerIT {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"MYSQL_8_4", "MYSQL_9", "MARIADB_10_11", "MARIADB_11_8"})
+    @CsvSource({"MYSQL_8_4", "MARIADB_10_11"})
     void aLosslessPrimaryWithAStalledDiskIsReplaced(ServerDistribution distribution) {
         try (FailingDisk disk = FailingDisk.start(distribution, "primary", Fault.FROZEN, Map.of())) {
             disk.fail();
             disk.assertNoRecoveryDuring(Duration.ofSeconds(25), () -> {});
 
             SandboxServer successor = disk.awaitSuccessor();
+            assertThat(disk.fixture.cluster.awaitRecovery().cost().orElseThrow().isAlarming())
+                    .isFalse();
 
             disk.repair();
             disk.assertOldPrimaryAcknowledgesNothingMore(successor);

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -47,6 +48,7 @@ class StalledReplicaTest {
             sim.faults().kill("db1");
             RecoveryRecord failover = sim.awaitRecovery();
             assertThat(failover.successor().orElseThrow()).isIn(sim.key("db3"), sim.key("db4"));
+            assertThat(failover.cost().orElseThrow().verdict()).isEqualTo(RecoveryCost.Verdict.NOTHING_LOST);
 
             sim.server("db2").resumeRelayLog();
             sim.await(
@@ -88,7 +90,9 @@ class StalledReplicaTest {
                 var unused = sim.forceFailover("db1", Optional.empty());
             }
 
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            RecoveryRecord failover = sim.awaitRecovery();
+            assertThat(failover.successor()).contains(sim.key("db3"));
+            assertThat(failover.cost().orElseThrow().reason()).isEqualTo(RecoveryCost.Reason.OLD_PRIMARY_NOT_SEEN);
             assertThat(sim.server("db3").hasRowOf(early)).isTrue();
             sim.faults().endOutage("db1");
             sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);

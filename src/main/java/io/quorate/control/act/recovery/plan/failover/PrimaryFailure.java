@@ -13,6 +13,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -116,6 +117,19 @@ public record PrimaryFailure(
                 takeovers,
                 required,
                 replicas);
+    }
+
+    /**
+     * Whether the replica can acknowledge no further commit, and a probe covers those that it has acknowledged: its own, or
+     * the failed server's if the replica's status is hidden.
+     */
+    public boolean isSilencedAndAccountedFor(Member replica) {
+        Instant probedAt = failedMember().observation().lastSeen().orElse(Instant.MIN);
+        return silencedReplicas.contains(replica.key())
+                && (replica.isLastCheckValid()
+                        || ReplicaStall.hiddenSince(replica)
+                                .filter(probedAt::isAfter)
+                                .isPresent());
     }
 
     /** For a prediction: assumes that the failover will silence each replica whose stalled I/O thread hides its status. */

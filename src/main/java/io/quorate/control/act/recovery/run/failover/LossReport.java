@@ -119,6 +119,7 @@ final class LossReport {
                 && failure.topology().replicasOf(failure.failed()).stream()
                         .filter(replica -> !replica.key().equals(successor)
                                 && SemiSyncCluster.semiSync(replica).mayAcknowledge())
+                        .filter(replica -> !failure.isSilencedAndAccountedFor(replica))
                         .noneMatch(replica -> measurement.failures().containsKey(replica.key())
                                 || measurement.connectingReplicas().contains(replica.key())
                                 || !(replica.isLastCheckValid()
