@@ -9,6 +9,8 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -176,13 +178,13 @@ class ServerOperationsIT {
             JsonNode resetResponse = fixture.command("gtid-errant-reset-master/%s", "replica2");
             assertThat(resetResponse.path("Details").path("GtidErrant").asText())
                     .isEmpty();
-            assertThat(fixture.server("replica2")
-                            .queryOne("SELECT @@global.gtid_executed")
-                            .orElseThrow())
-                    .isNotEqualTo(executedGtidsBefore)
-                    .doesNotContain(fixture.server("replica2")
-                            .queryOne("SELECT @@server_uuid")
-                            .orElseThrow());
+            await("the errant GTIDs are retired")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Stream.of("primary", "replica2")
+                            .allMatch(name -> fixture.server(name)
+                                    .queryOne(
+                                            "SELECT GTID_SUBSET('" + executedGtidsBefore + "', @@global.gtid_executed)")
+                                    .equals(Optional.of("1"))));
             assertThat(fixture.expectRefusal("gtid-errant-reset-master/%s", "replica2"))
                     .contains("no errant transactions");
             assertThat(fixture.request("tags/%s", "replica2")).isEmpty();
