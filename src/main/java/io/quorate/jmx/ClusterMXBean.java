@@ -30,7 +30,7 @@ public interface ClusterMXBean {
 
     /**
      * One recovery, whose state is {@code running}, {@code succeeded} or {@code failed}. Once it has ended, its cost is
-     * {@code nothing_lost}, {@code possibly_lost} or {@code lost}.
+     * "nothing_lost", "possibly_lost" or "lost".
      */
     record RecoveryRow(
             String uid,
