@@ -86,6 +86,16 @@ final class ErasurePermissions implements SimRaft.Listener {
                     .forEach(recovery -> onPrimaryReplaced(
                             failedServers.get(recovery.uid()), recovery.result().orElseThrow()));
         }
+        if (change instanceof RecoveryChange.ConfirmCommits confirmation
+                && transition.outcome().isDone()) {
+            transition
+                    .state()
+                    .recoveries()
+                    .recovery(confirmation.uid())
+                    .filter(recovery -> failedServers.containsKey(recovery.uid()))
+                    .ifPresent(recovery -> onPrimaryReplaced(
+                            failedServers.get(recovery.uid()), recovery.result().orElseThrow()));
+        }
         if (change instanceof RecoveryChange.ResolveRecovery resolution
                 && transition.outcome().isDone()) {
             sim.state()
