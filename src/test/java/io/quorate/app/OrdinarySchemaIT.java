@@ -123,19 +123,19 @@ class OrdinarySchemaIT {
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
     void aTableWithoutAKeyIsNamedBeforeAndDuringTheWait(ServerDistribution distribution) {
         try (FailoverFixture fixture =
-                FailoverFixture.start(distribution, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
+                FailoverFixture.start(distribution, builder -> builder.replicas(2).with("binlog-row-event-max-size=256"), Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
             CopyHosts.grant(primary);
-            // With an index that tells no rows apart, both flavours search the table once for each deleted row.
+            // MariaDB searches the table once for each deleted row, and MySQL once for each event. That takes minutes.
             primary.execute(
                     "CREATE TABLE app.visits (n INT, site INT, KEY (site))",
-                    "INSERT INTO app.visits WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 300)"
+                    "INSERT INTO app.visits WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 400)"
                             + " SELECT 1000 * a.i + b.i, 1 FROM s a, s b ORDER BY 1");
             fixture.load().stop();
             fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
             assertReadinessNames(fixture, "table_without_key", "app.visits");
             try {
-                primary.execute("DELETE FROM app.visits WHERE n > 150000");
+                primary.execute("DELETE FROM app.visits WHERE n > 200000");
                 fixture.servers()
                         .replicas()
                         .forEach(replica -> awaitThat("the replica has begun the delete")
@@ -145,9 +145,7 @@ class OrdinarySchemaIT {
                 primary.kill();
 
                 awaitThat("the timeline names the table")
-                        .until(() -> fixture.recoveries().stream()
-                                .flatMap(recovery -> fixture.steps(recovery).stream())
-                                .anyMatch(step -> step.contains("app.visits")));
+                        .untilAsserted(() -> assertThat(fixture.recoveries()).flatMap(fixture::steps).anyMatch(step -> step.contains("app.visits")));
                 assertThat(fixture.steps(fixture.recoveries().get(0))).noneMatch(step -> step.contains("backup"));
             } finally {
                 fixture.servers().replicas().forEach(SandboxServer::kill);
