@@ -125,7 +125,7 @@ class OrdinarySchemaIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(2).with("binlog-row-event-max-size=256"), Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
-            CopyHosts.grant(primary);
+            primary.execute("GRANT SELECT ON *.* TO quorate@'%'");
             // MariaDB searches the table once for each deleted row, and MySQL once for each event. That takes minutes.
             primary.execute(
                     "CREATE TABLE app.visits (n INT, site INT, KEY (site))",
