@@ -122,8 +122,10 @@ class OrdinarySchemaIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
     void aTableWithoutAKeyIsNamedBeforeAndDuringTheWait(ServerDistribution distribution) {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(distribution, builder -> builder.replicas(2).with("binlog-row-event-max-size=256"), Map.of("InstancePollSeconds", 1))) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                distribution,
+                builder -> builder.replicas(2).with("binlog-row-event-max-size=256"),
+                Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
             primary.execute("GRANT SELECT ON *.* TO quorate@'%'");
             // MariaDB searches the table once for each deleted row, and MySQL once for each event. That takes minutes.
@@ -145,7 +147,9 @@ class OrdinarySchemaIT {
                 primary.kill();
 
                 awaitThat("the timeline names the table")
-                        .untilAsserted(() -> assertThat(fixture.recoveries()).flatMap(fixture::steps).anyMatch(step -> step.contains("app.visits")));
+                        .untilAsserted(() -> assertThat(fixture.recoveries())
+                                .flatMap(fixture::steps)
+                                .anyMatch(step -> step.contains("app.visits")));
                 assertThat(fixture.steps(fixture.recoveries().get(0))).noneMatch(step -> step.contains("backup"));
             } finally {
                 fixture.servers().replicas().forEach(SandboxServer::kill);
