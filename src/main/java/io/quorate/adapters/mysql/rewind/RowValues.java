@@ -150,8 +150,8 @@ record RowValues(TableDefinition table, RowImage image, Map<Integer, String> tex
 
     private boolean isEqual(Column column, Optional<String> other) {
         Optional<String> own = text(column);
-        return own.isEmpty() || other.isEmpty()
-                ? own.isEmpty() && other.isEmpty()
+        return (own.isEmpty() || other.isEmpty())
+                ? (own.isEmpty() && other.isEmpty())
                 : column.areEqual(own.get(), other.get());
     }
 }
