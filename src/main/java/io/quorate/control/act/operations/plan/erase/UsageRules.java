@@ -104,8 +104,15 @@ record UsageRules(Erasure erasure, ErasureFacts facts, boolean isLastCheck) {
                             "relocate them first")
                     .because(Cause.HAS_REPLICAS.of(erasure.server(), replicas.size())));
         }
-        if (isReturning() || facts.binlogReaders().size() <= staleConnections) {
+        // A connection that the probe has not identified as a reader may belong to a replica.
+        int harmlessConnections = staleConnections + (isReturning() ? readers.count() : 0);
+        if (facts.binlogReaders().size() <= harmlessConnections) {
             return Optional.empty();
+        }
+        if (isReturning() && readers.count() > 0) {
+            return Optional.of(Refusal.of(
+                    RefusalCode.TOPOLOGY_CHANGED,
+                    "a further client has just begun to read the binary logs of " + erasure.server()));
         }
         String remedy = "stop them first; the server may take a minute to notice that one has left";
         return readers.count() > 0

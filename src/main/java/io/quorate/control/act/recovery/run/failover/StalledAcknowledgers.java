@@ -58,7 +58,8 @@ final class StalledAcknowledgers {
     /** Call after each freeze. Tries each replica once. */
     void silence() throws FailoverAborted {
         PrimaryFailure failure = state.failure;
-        // Without positions from before the freeze, the quorum would take this failover for a forecast, and assume a catch-up.
+        // Without positions from before the freeze, the quorum would take this failover for a forecast, and assume a
+        // catch-up.
         if (AcknowledgerQuorum.of(failure, context.policy()).isEmpty()
                 || failure.reprobedPositions().isEmpty()) {
             return;
