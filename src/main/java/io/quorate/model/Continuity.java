@@ -10,8 +10,8 @@ import java.util.Optional;
  *     last successful probe shows that
  * @param refusedSince the start of the current series of failures, if a closed or refused connection began it. Empty after a
  *     timeout, because the server may have kept running for any time
- * @param sourceLostAt the start of the first probe that showed the I/O thread's current connection error; empty unless the thread
- *     was running or connecting, without that error, at the probe before
+ * @param sourceLostAt the start of the first probe that found the I/O thread disconnected; empty unless the thread was connected
+ *     at the probe before
  */
 public record Continuity(
         Optional<Instant> knownRunningAt, Optional<Instant> refusedSince, Optional<Instant> sourceLostAt) {
@@ -38,16 +38,17 @@ public record Continuity(
     }
 
     private static Optional<Instant> sourceLostAt(Observation before, Instance server, Instant startedAt) {
-        if (server.channel().filter(Continuity::hasLostSource).isEmpty()) {
+        if (server.channel().filter(Continuity::isDisconnected).isEmpty()) {
             return Optional.empty();
         }
         return before.channel()
-                .flatMap(earlier -> hasLostSource(earlier)
-                        ? before.continuity().sourceLostAt
-                        : Optional.of(startedAt).filter(at -> earlier.ioThread() != ThreadState.STOPPED));
+                .flatMap(earlier ->
+                        earlier.ioThread().isRunning() ? Optional.of(startedAt) : before.continuity().sourceLostAt);
     }
 
-    private static boolean hasLostSource(ReplicationChannel channel) {
-        return !channel.ioThread().isRunning() && channel.ioError().isLostConnection();
+    private static boolean isDisconnected(ReplicationChannel channel) {
+        return channel.ioThread() == ThreadState.CONNECTING
+                || (channel.ioThread() == ThreadState.STOPPED
+                        && channel.ioError().isLostConnection());
     }
 }

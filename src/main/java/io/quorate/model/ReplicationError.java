@@ -19,6 +19,9 @@ public record ReplicationError(int number, String message) {
 
     private static final Pattern RETRY_TIME = Pattern.compile("retry-time: (\\d{1,9}) ");
 
+    /** Linux's ETIMEDOUT and EINPROGRESS, which the server appends to a connection error. */
+    private static final Pattern CONNECT_TIMEOUT = Pattern.compile("\\(11[05][) ]");
+
     public boolean isPresent() {
         return number != 0 || !message.isEmpty();
     }
@@ -33,6 +36,11 @@ public record ReplicationError(int number, String message) {
             case 2002, 2003, 2005, 2006, 2013, 2026, 2055, 1158, 1159, 1160, 1161 -> true;
             default -> false;
         };
+    }
+
+    /** Whether the last connection attempt got no answer, which says nothing about the source's process. */
+    public boolean isConnectTimeout() {
+        return isLostConnection() && CONNECT_TIMEOUT.matcher(message).find();
     }
 
     /** Whether the source has rejected the I/O thread's user or password. */

@@ -8,6 +8,8 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.RecoveryCost;
+import io.quorate.model.RecoveryCost.Verdict;
 import io.quorate.model.ServerStatus;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -74,10 +76,11 @@ class EndedWaitsIT {
         awaitThat("the commit waits")
                 .until(() -> oldPrimary.queryOne(WAITING_SESSION).isPresent());
         assertThat(fixture.awaitRecovery().successor()).isPresent();
+        assertThat(cost().verdict()).isEqualTo(Verdict.POSSIBLY_LOST);
         return commit;
     }
 
-    private void restartAndAssertRowIsKept() {
+    private void restartAndAssertRowIsKept(Verdict expected) {
         link.cut();
         link.restore();
         oldPrimary.start();
@@ -92,7 +95,16 @@ class EndedWaitsIT {
                         .isEmpty());
 
         assertThat(oldPrimary.queryOne("SELECT COUNT(*) FROM app.orders")).contains("1");
-        assertThat(findingCodes()).doesNotContain("unacknowledged_transactions");
+        assertThat(cost().verdict()).isEqualTo(expected);
+        assertThat(cost().namedGtids()).isPresent();
+        awaitThat("the loss is reported")
+                .untilAsserted(() -> assertThat(findingCodes())
+                        .contains("commits_lost")
+                        .doesNotContain("unacknowledged_transactions"));
+    }
+
+    private RecoveryCost cost() {
+        return fixture.recoveries().get(0).cost().orElseThrow();
     }
 
     private List<String> findingCodes() {
@@ -107,7 +119,7 @@ class EndedWaitsIT {
         oldPrimary.stop();
         commit.join();
 
-        restartAndAssertRowIsKept();
+        restartAndAssertRowIsKept(Verdict.LOST);
     }
 
     @Test
@@ -119,7 +131,7 @@ class EndedWaitsIT {
         commit.join();
         oldPrimary.kill();
 
-        restartAndAssertRowIsKept();
+        restartAndAssertRowIsKept(Verdict.POSSIBLY_LOST);
     }
 
     @Test
@@ -139,8 +151,9 @@ class EndedWaitsIT {
             oldPrimary.execute("INSERT INTO app.orders VALUES (0)");
             fixture.awaitProbeRounds(2);
 
-            cutOffWithWaitingCommit();
+            CompletableFuture<Void> commit = cutOffWithWaitingCommit();
 
+            assertThat(commit).isNotDone();
             assertThat(blocked.replication().source()).contains(oldPrimary.key());
             assertThat(blocked.queryOne("SELECT @@rpl_semi_sync_slave_enabled")).contains("0");
         }

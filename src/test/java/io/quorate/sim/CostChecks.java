@@ -102,6 +102,9 @@ final class CostChecks implements SimRaft.Listener {
                 .filter(recovery -> writesOfSuccessor.containsKey(recovery.uid()) && isJudged(recovery))
                 .filter(this::canBeCompared)
                 .flatMap(recovery -> missingWrites(recovery).stream()
+                        // Written past read_only after the return, possibly under a GTID that a restart or a rewind had
+                        // freed.
+                        .filter(write -> !write.isByAdministrator())
                         .filter(write -> write.server().hasRowOf(write)
                                 && write.server()
                                         .executed()

@@ -3,6 +3,7 @@ package io.quorate.model.health;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,10 @@ public final class ObservedDeath {
 
     private static boolean wasDisconnectedAt(Member replica, Instant moment) {
         return SemiSyncCluster.semiSync(replica).mayAcknowledge()
+                && replica.channel()
+                        .map(ReplicationChannel::ioError)
+                        .filter(error -> error.isLostConnection() && !error.isConnectTimeout())
+                        .isPresent()
                 && replica.observation()
                         .continuity()
                         .sourceLostAt()

@@ -95,10 +95,11 @@ final class StalledAcknowledgers {
 
     /** The successor cannot catch up from a silenced replica, so a stopped replica must have received as much. */
     private boolean isRedundant(Member replica) {
-        return state.measurement.positions().values().stream()
-                .filter(other -> !state.measurement.connectingReplicas().contains(other.key()))
-                .anyMatch(other -> state.failure.hasReceivedAllOf(
-                        other, state.measurement.positions().get(replica.key())));
+        ReplicaPosition position = state.measurement.positions().get(replica.key());
+        return position != null
+                && state.measurement.positions().values().stream()
+                        .filter(other -> !state.measurement.connectingReplicas().contains(other.key()))
+                        .anyMatch(other -> state.failure.hasReceivedAllOf(other, position));
     }
 
     private void silence(Member replica) throws FailoverAborted {
