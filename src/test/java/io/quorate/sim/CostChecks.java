@@ -58,7 +58,7 @@ final class CostChecks implements SimRaft.Listener {
         RecoveryCost cost = recovery.cost().orElseThrow();
         if (cost.verdict() == Verdict.NOTHING_LOST) {
             return missingWrites(recovery).stream()
-                    .filter(write -> !isEvidenceStillToCome(write, recovery))
+                    .filter(write -> !isEvidenceStillToCome(write, recovery) && !wasLostByFaultyStorage(write, cost))
                     .findFirst()
                     .map(write -> violation(recovery, "the successor lacks " + write));
         }
@@ -87,6 +87,14 @@ final class CostChecks implements SimRaft.Listener {
                         && !isEvidenceStillToCome(write, recovery))
                 .findFirst()
                 .map(write -> violation(recovery, "the earlier " + write + " is missing too")));
+    }
+
+    /** A returned primary that had synced every commit is the only witness. If its storage lost some anyway, no trace is left. */
+    private boolean wasLostByFaultyStorage(Write write, RecoveryCost cost) {
+        return cost.reason() == RecoveryCost.Reason.OLD_PRIMARY_COMPARED
+                && cost.baseline().filter(RecoveryCost.Baseline::wasDurable).isPresent()
+                && sim.faults().hasLostData(write.server())
+                && !write.server().hasRowOf(write);
     }
 
     /** No failover can foresee a restart that loses data, or one after which the old primary takes writes again. */

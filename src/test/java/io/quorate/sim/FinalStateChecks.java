@@ -407,6 +407,7 @@ final class FinalStateChecks {
                             .map(simulation::server)
                             .allMatch(server -> server.isNewAtAddress()
                                     || faults.wasImpaired(server, write.loggedAtNanos())
+                                    || server.hasHiddenStatusSince(write.loggedAtNanos())
                                     || wasStartedWithUnmanagedSemiSync(server, write))) {
                 throw new InvariantViolation(
                         Invariant.DURABILITY,
