@@ -102,6 +102,12 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- The binlog connector would select an older one. -->
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
       <!-- The version of metrics-graphite; curator-test would select an older one. -->
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
@@ -360,7 +366,6 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>${zstd.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
