@@ -215,6 +215,33 @@ class RewindTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writesUnderTheFreedGtidsAreNotUndone(boolean reusesAll) {
+        afterFailover("lossless", "rewind", () -> {
+            restartOldPrimary();
+            int freed = errantWrites().size();
+            AtomicBoolean isReset = new AtomicBoolean();
+            sim.network().setStatementTimeout(Duration.ofSeconds(5));
+            sim.faults()
+                    .onStatement(
+                            statement -> statement.text().startsWith("set the GTIDs") && !isReset.getAndSet(true),
+                            StatementOutcome.LOSE_REPLY);
+            sim.await("the reset", isReset::get);
+            sim.sleep(Duration.ofMillis(500));
+
+            for (int i = 0; i < (reusesAll ? freed : 1); i++) {
+                sim.faults().writeErrantTransaction("db1");
+            }
+            SortedSet<Long> written = errantWrites();
+            sim.sleep(LONGER_THAN_ANY_RETRY);
+
+            assertThat(written).isNotEmpty();
+            assertThat(oldPrimary.heldWrites()).containsAll(written);
+            assertThat(sim.state().metadata().losslessEndOf(oldPrimary.key())).isEmpty();
+        });
+    }
+
     @Test
     void aRotationBeforeTheCrashKeepsTheProof() {
         afterFailover(

@@ -26,6 +26,10 @@ public record Reversal(
     /** The most rows of a table without a key. Every search reads the whole table. */
     public static final long MAX_ROWS_WITHOUT_KEY = 10_000_000;
 
+    public boolean hasRowsToUndo() {
+        return !isUndone && tables.stream().anyMatch(table -> table.deleted + table.restored + table.changedBack > 0);
+    }
+
     public Reversal withTarget(RewindTarget newTarget) {
         return new Reversal(executed, start, newTarget, tables, isUndone);
     }

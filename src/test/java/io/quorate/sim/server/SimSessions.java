@@ -60,7 +60,7 @@ record SimSessions(Connection connection) implements Clients.Writer {
     /** Finds only a stalled thread, so that the seeds without such a fault keep their meaning. */
     @Override
     public boolean killReceiver() throws ServerException {
-        if (!connection.peek(server -> server.channel.receiver.isStalled()).orElse(false)) {
+        if (connection.peek(server -> server.channel.receiver.isStopped()).orElse(true)) {
             return false;
         }
         connection.change(

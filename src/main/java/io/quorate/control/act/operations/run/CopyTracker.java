@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.StepGuard;
@@ -23,6 +24,7 @@ import io.quorate.model.ChannelSetup;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
@@ -303,6 +305,11 @@ final class CopyTracker {
         return mayWrite(copy)
                 ? await(put(PendingCopy.TAG, copy))
                 : Optional.of("its tag " + PendingCopy.TAG + " can no longer be written");
+    }
+
+    /** The proof names transactions by GTID, so it must not outlive the reset that frees them. Returns the reason for a failure. */
+    Optional<String> dropProof(LosslessEnd end) {
+        return await(propose(new LosslessEndChange.DropLosslessEnd(server(), end.recoveryUid())));
     }
 
     /** Does not block. */

@@ -27,6 +27,7 @@ record RewindRun(Rewinding.Writer server, Reversal reversal, RewindRules rules, 
         }
         Optional<String> failure = refusal.map(Refusal::message)
                 .or(() -> tracker.recordPhase(Phase.RESETTING))
+                .or(() -> rules.ownProof().flatMap(tracker::dropProof))
                 .or(() -> gate.get().refusal().map(Refusal::message));
         if (failure.isPresent()) {
             return failure;

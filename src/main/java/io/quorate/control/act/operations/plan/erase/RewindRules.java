@@ -82,6 +82,10 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
             return Optional.empty();
         }
         if (erasure.earlierAttempt().isPresent()) {
+            // The rows were undone before this phase. After the reset, new transactions can have the same GTIDs.
+            if (erasure.earlierAttempt().get().phase() == PendingCopy.Phase.RESETTING && reversal.hasRowsToUndo()) {
+                return refuse("it has taken new transactions under the GTIDs of those that were undone");
+            }
             // A new source can lack more transactions than those of the proof or the confirmation.
             return undoesTheSame(erasure.earlierAttempt().get(), reversal)
                     ? Optional.empty()
@@ -110,6 +114,11 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
                     + " primary again");
         }
         return doubts;
+    }
+
+    /** The server's own record as a failed primary. */
+    public Optional<LosslessEnd> ownProof() {
+        return LosslessEnd.of(planned.member());
     }
 
     private boolean wereNeverAcknowledged() {
