@@ -1,6 +1,7 @@
 package io.quorate.sim;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.LostTransactions;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.Faults.Outage;
@@ -342,7 +343,12 @@ final class ErasureIncidents {
     }
 
     private void addSecondChannel(SimServer server) {
-        if (server.source().isPresent()) {
+        // Every channel of a finished copy is removed as the donor's, which is not modelled for a second one.
+        boolean isCopied = PendingCopy.inTags(sim.tags(server.name()))
+                .filter(copy ->
+                        copy.phase() == PendingCopy.Phase.RESTARTING || copy.phase() == PendingCopy.Phase.ATTACHING)
+                .isPresent();
+        if (server.source().isPresent() && !isCopied) {
             tampering.change(
                     server, "gets a second channel", () -> server.setSecondSource(Optional.of(sim.key("elsewhere"))));
             sim.recordCoverage(ErasureCoverage.SECOND_CHANNEL);

@@ -411,9 +411,8 @@ final class ServerRules {
             return facts.finding(
                     FindingCode.ERRANT_TRANSACTIONS,
                     server,
-                    (ErrantServers.isCountExact(errant) ? "" : "At least ")
-                            + Plurals.of(count, "transaction exists", "transactions exist") + " only on "
-                            + server.key(),
+                    server.key() + " has " + (ErrantServers.isCountExact(errant) ? "" : "at least ")
+                            + Plurals.of(count, "errant transaction", "errant transactions"),
                     exportAction(server.key(), errant));
         });
     }
