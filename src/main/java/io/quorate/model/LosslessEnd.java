@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The record of a failed primary whose commits waited for replicas up to its failure, with the evidence on how those waits ended.
  * A wait can end without a replica, for example in a shutdown, and the client then sees its commit succeed. Only two things prove
- * that this did not happen: a fence has released the commits itself, or the process was seen to die. The component names are stored.
+ * that this did not happen: a fence has released the commits itself, or probes observed the crash. The component names are stored.
  *
  * @param recoveryUid the failover that replaced the server
  * @param successorsGtids what the successor had at its promotion; empty until the failover has shown that these include
@@ -30,10 +30,10 @@ public record LosslessEnd(
     private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
 
     /**
-     * @param binlogFile the last file that the primary was seen to write
+     * @param binlogFile the primary's last known file
      * @param probedAt when its last successful probe began
      * @param replicatedUpTo how far a replica had applied its binary log. Errant transactions can only follow that position
-     * @param diedAt when the process was seen to close its connections, to this node and to a semi-sync replica
+     * @param diedAt when the process closed its connections, to this node and to a semi-sync replica
      */
     public record Failure(
             String binlogFile,
@@ -41,7 +41,7 @@ public record LosslessEnd(
             Optional<BinlogCoordinates> replicatedUpTo,
             Optional<Instant> diedAt) {}
 
-    /** What the failed process was seen to do after its failure. Never returns to an earlier constant. The names are stored. */
+    /** What probes have shown of the process after its failure. Never returns to an earlier constant. The names are stored. */
     public enum Survival {
         NOT_SEEN,
         RUNNING,

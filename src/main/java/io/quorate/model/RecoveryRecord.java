@@ -84,7 +84,7 @@ public record RecoveryRecord(
      * @param errors one sentence for each error
      * @param loss the transactions that only the failed primary had; empty if no loss is known
      * @param cost empty before log format 8; read {@link RecoveryRecord#cost()} instead, which works in both cases
-     * @param awaitedEvidence present while the recovery is unsuccessful only because its successor was not seen to commit
+     * @param awaitedEvidence present while the recovery is unsuccessful only because no commit of its successor was observed
      */
     public record Result(
             boolean isSuccessful,
@@ -166,7 +166,7 @@ public record RecoveryRecord(
             return with(isSuccessful, errors, Optional.of(newCost), awaitedEvidence);
         }
 
-        /** For a result whose only fault is that the successor was not seen to commit. */
+        /** For a result whose only fault is that no commit of the successor was observed. */
         public Result awaiting(AwaitedEvidence evidence) {
             return with(false, errors, cost, Optional.of(evidence));
         }

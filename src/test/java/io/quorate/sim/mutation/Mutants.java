@@ -16,6 +16,7 @@ public final class Mutants {
     private static final String DONOR_RULES = "control/act/operations/plan/provision/DonorRules";
     private static final String FAILOVER = "control/act/recovery/run/failover/PrimaryFailover";
     private static final String FAILED_PRIMARY = "control/act/recovery/run/failover/FailedPrimary";
+    private static final String LOSSLESS_END = "model/LosslessEnd";
     private static final String QUORUM = "control/act/recovery/plan/failover/AcknowledgerQuorum";
     private static final String TAKEOVER = "control/act/recovery/run/takeover/PlannedTakeover";
 
@@ -266,6 +267,26 @@ public final class Mutants {
                     Invariant.ERASURE_PERMITTED,
                     3_000_037,
                     "rewind::checkProvedOrConfirmed"),
+            new Mutant(
+                    "Any restart proves that the commits still waited",
+                    Invariant.ERASURE_PERMITTED,
+                    4_000_001,
+                    new Patch(LOSSLESS_END, "(wereReleased || hasDiedWaiting) && includes", "includes"),
+                    new Patch(LOSSLESS_END, "if (ending == LogEnding.SHUTDOWN", "if (false")),
+            new Mutant(
+                    "A cost ignores how the old primary's waits ended",
+                    Invariant.COST,
+                    4_000_001,
+                    new Patch(
+                            "control/act/reconcile/plan/CostRule",
+                            "LosslessEnd.wereUnacknowledged(returned, missing, primary)",
+                            "io.quorate.model.Evidence.PROVEN")),
+            new Mutant(
+                    "A server is promoted before its discarded GTIDs are retired",
+                    Invariant.DISCARDED_GTID_UNUSED,
+                    4_000_001,
+                    new Patch("model/health/ServerVerdict", "server.annotations().mayReissueGtids()", "false"),
+                    new Patch("control/act/reconcile/plan/DiscardRules", "return commits > 0 &&", "return false &&")),
             new Mutant(
                     "The gate does not run again before the destructive statement",
                     Invariant.ERASED_SERVER_UNUSED,
