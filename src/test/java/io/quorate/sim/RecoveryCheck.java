@@ -71,7 +71,8 @@ final class RecoveryCheck {
         boolean isDisturbed = faults.nodeFaultCount(steadySince) > 0
                 || faults.wasLagInjected(checked, steadySince)
                 || faults.hadFailedStatement(failure.server, steadySince)
-                || wasForcedFailoverRefused();
+                || wasForcedFailoverRefused()
+                || wasRefusedForHiddenStatus();
         int waitSeconds = checked.setting(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS)
                 + (failure.outage == Faults.Outage.KILL ? 0 : checked.setting(RecoveryKeys.PRIMARY_STALL_SECONDS));
         return Math.max(failure.startNanos, faults.lastNodeFaultEnd())
@@ -86,6 +87,15 @@ final class RecoveryCheck {
                         && recovery.acknowledgement().isEmpty())
                 .flatMap(recovery -> recovery.result().stream())
                 .anyMatch(RecoveryRecord.Result::hasChangedNothing);
+    }
+
+    /** A replica that hides its position may hold a commit alone. The failover is retried after a short block period. */
+    private boolean wasRefusedForHiddenStatus() {
+        return failure.replicas.stream().anyMatch(replica -> replica.hasHiddenStatusSince(failure.startNanos))
+                && checked.recoveries().stream()
+                        .filter(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()) >= failure.startNanos)
+                        .flatMap(recovery -> recovery.result().stream())
+                        .anyMatch(RecoveryRecord.Result::hasChangedNothing);
     }
 
     /** A replica that Quorate can prove complete, and may promote; empty if the invariant does not apply. */
