@@ -102,8 +102,11 @@ final class RecoveryCheck {
     private Optional<SimServer> safeCandidate() {
         List<SimServer> steadyReplicas =
                 failure.replicas.stream().filter(this::isSteady).toList();
+        // Beside a second replica that cannot be read, nothing shows which of the two is still connected.
+        boolean isAnyHidden = failure.replicas.stream().anyMatch(replica -> replica.hasHiddenStatusSince(steadySince));
         boolean isNoReplicaInDoubt = checked.servers().stream()
-                .allMatch(server -> server == failure.server || isSteady(server) || isLongGone(server));
+                .allMatch(
+                        server -> server == failure.server || isSteady(server) || (isLongGone(server) && !isAnyHidden));
         if (!failure.isOngoing()
                 || checked.hasTampering()
                 || faults.mayReuseGtids(checked)

@@ -71,7 +71,7 @@ class BlockedFailoverPageIT {
         user.eventually(() -> assertThat(browser.texts(".card.replica.ok")).hasSize(2));
         user.sees(".readiness[data-state=ready]");
         servers.primary().kill();
-        user.sees(".recovery.ok");
+        user.sees(".recovery.warning .recovery-head", "Commits possibly lost");
         user.sees(".card.replica.ok");
         return servers.replicas().stream()
                 .filter(server -> !server.reportsReadOnly())

@@ -52,7 +52,7 @@ public final class Mutants {
             new Mutant(
                     "A failover ignores that the primary came back",
                     Invariant.HEALTHY_PRIMARY_KEPT,
-                    33,
+                    30,
                     new Patch(FAILED_PRIMARY, "return Optional.of(evidence);", "return Optional.empty();")),
             new Mutant(
                     "An aborted failover does not restart replication on the replicas",
@@ -270,13 +270,13 @@ public final class Mutants {
             new Mutant(
                     "Any restart proves that the commits still waited",
                     Invariant.ERASURE_PERMITTED,
-                    4_000_001,
+                    4_000_047,
                     new Patch(LOSSLESS_END, "(wereReleased || hasDiedWaiting) && includes", "includes"),
                     new Patch(LOSSLESS_END, "if (ending == LogEnding.SHUTDOWN", "if (false")),
             new Mutant(
                     "A cost ignores how the old primary's waits ended",
                     Invariant.COST,
-                    4_000_001,
+                    4_000_008,
                     new Patch(
                             "control/act/reconcile/plan/CostRule",
                             "LosslessEnd.wereUnacknowledged(returned, missing, primary)",
@@ -284,7 +284,7 @@ public final class Mutants {
             new Mutant(
                     "A server is promoted before its discarded GTIDs are retired",
                     Invariant.DISCARDED_GTID_UNUSED,
-                    4_000_001,
+                    4_000_033,
                     new Patch("model/health/ServerVerdict", "server.annotations().mayReissueGtids()", "false"),
                     new Patch("control/act/reconcile/plan/DiscardRules", "return commits > 0 &&", "return false &&")),
             new Mutant(
