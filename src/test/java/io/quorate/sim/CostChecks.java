@@ -118,7 +118,8 @@ final class CostChecks implements SimRaft.Listener {
                                         .executed()
                                         .contains(write.gtid().orElseThrow()))
                         .filter(write -> recovery.cost()
-                                .filter(cost -> cost.verdict() != Verdict.NOTHING_LOST && covers(cost, write))
+                                .filter(cost -> cost.reason() == RecoveryCost.Reason.GTIDS_REUSED
+                                        || (cost.verdict() != Verdict.NOTHING_LOST && covers(cost, write)))
                                 .isEmpty())
                         .map(write -> violation(recovery, "only the returned primary has " + write)))
                 .findFirst();

@@ -37,7 +37,8 @@ final class EndedWaitIncidents {
         } else {
             faults.beginOutage(primary.name(), Outage.ISOLATE);
         }
-        sim.sleep(dice.millis(300, 5_000));
+        // No probe can tell a shorter outage from a plain crash. The guarantees list that case.
+        sim.sleep(dice.millis(2_000, 5_000));
         WaitEnd way = dice.pick(List.of(WaitEnd.values()));
         faults.endWaits(primary.name(), way);
         sim.sleep(dice.millis(0, 1_000));

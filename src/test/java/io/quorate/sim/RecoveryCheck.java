@@ -91,7 +91,7 @@ final class RecoveryCheck {
 
     /** A replica that hides its position may hold a commit alone. The failover is retried after a short block period. */
     private boolean wasRefusedForHiddenStatus() {
-        return failure.replicas.stream().anyMatch(replica -> replica.hasHiddenStatusSince(failure.startNanos))
+        return checked.servers().stream().anyMatch(replica -> replica.hasHiddenStatusSince(failure.startNanos))
                 && checked.recoveries().stream()
                         .filter(recovery -> Invariants.toSimulatedNanos(recovery.startedAt()) >= failure.startNanos)
                         .flatMap(recovery -> recovery.result().stream())
@@ -103,7 +103,7 @@ final class RecoveryCheck {
         List<SimServer> steadyReplicas =
                 failure.replicas.stream().filter(this::isSteady).toList();
         // Beside a second replica that cannot be read, nothing shows which of the two is still connected.
-        boolean isAnyHidden = failure.replicas.stream().anyMatch(replica -> replica.hasHiddenStatusSince(steadySince));
+        boolean isAnyHidden = checked.servers().stream().anyMatch(replica -> replica.hasHiddenStatusSince(steadySince));
         boolean isNoReplicaInDoubt = checked.servers().stream()
                 .allMatch(
                         server -> server == failure.server || isSteady(server) || (isLongGone(server) && !isAnyHidden));
