@@ -39,7 +39,7 @@ class ObserveOnlyIT {
 
     /** Matches reads and session settings. Deliberately independent of the node's own filter. */
     private static final String READ_ONLY_SQL =
-            "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b(?:[^;']++|'[^']*+')*+;?\\s*";
+            "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|lock_wait_timeout|max_execution_time|max_statement_time|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b(?:[^;']++|'[^']*+')*+;?\\s*";
 
     @TempDir
     private Path folder;
@@ -89,6 +89,9 @@ class ObserveOnlyIT {
                 })) {
             try {
                 assertChangesAreRefused(fixture);
+                awaitThat("the tables are listed for the readiness report")
+                        .until(() -> statements(fixture.primary()).stream()
+                                .anyMatch(sql -> sql.contains("information_schema.statistics")));
                 fixture.primary().pause();
                 awaitAudit(fixture, "would-reconnect");
                 fixture.primary().kill();

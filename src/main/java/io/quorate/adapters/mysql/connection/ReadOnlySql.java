@@ -24,7 +24,8 @@ final class ReadOnlySql {
     private static final Pattern ALLOWED = Pattern.compile(
             "[\\s(]*+(?:(?:SELECT|SHOW)\\b(?!.*\\b(?:OUTFILE|DUMPFILE)\\b).*"
                     + "|WITH\\b(?!.*\\b(?:UPDATE|DELETE|OUTFILE|DUMPFILE)\\b).*"
-                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|lock_wait_timeout|time_zone)\\b)"
+                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|time_zone"
+                    + "|lock_wait_timeout|max_execution_time|max_statement_time)\\b)"
                     + "(?!.*\\b(?:GLOBAL|PERSIST)).*)?",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
 

@@ -16,6 +16,8 @@ class ReadOnlySqlTest {
                 "-- it's lag\nSELECT 1",
                 "WITH t AS (SELECT 1) SELECT * FROM t",
                 "SET SESSION default_master_connection = 'global'",
+                "SET SESSION max_execution_time = 5000",
+                "SET SESSION max_statement_time = 5",
                 "SET @master_binlog_checksum = 'NONE'"
             })
     void allowsReads(String sql) {
