@@ -1,5 +1,6 @@
 package io.quorate.demo.sandbox;
 
+import ch.qos.logback.classic.LoggerContext;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts servers and topologies, and removes them all when closed. On Ctrl-C a shutdown hook removes them. If this
@@ -191,6 +193,10 @@ public final class Sandbox implements AutoCloseable {
 
     /** Kills the processes first, so that work in other threads fails at once and cleans up after itself. */
     private void removeAtExit() {
+        // Clients in this process would log each connection that the end of the servers breaks.
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
+            loggers.stop();
+        }
         try {
             isClosed = true;
             Launcher.shutDown();
