@@ -47,6 +47,8 @@ public final class ReservedTags {
         REMOVE,
         /** The value identifies a job. The tag may be removed unless that job is still open. */
         REMOVE_AFTER_JOB,
+        /** Only the tag shows whether a rewind has undone rows. It stays while the server has the errant GTIDs. */
+        REMOVE_AFTER_REWIND,
         SET_OR_REMOVE
     }
 
@@ -56,7 +58,7 @@ public final class ReservedTags {
             new Row(ReplicationGap.TAG, OnRestore.ADD, OnRequest.SET_OR_REMOVE),
             new Row(DataErrors.TAG, OnRestore.ADD, OnRequest.REMOVE),
             new Row(LostTransactions.REUSED_TAG, OnRestore.ADD, OnRequest.REMOVE),
-            new Row("copy-pending", OnRestore.ADD_AS_FAILED_COPY, OnRequest.REMOVE),
+            new Row("copy-pending", OnRestore.ADD_AS_FAILED_COPY, OnRequest.REMOVE_AFTER_REWIND),
             new Row("last-copy", OnRestore.ADD, OnRequest.NOTHING),
             // Without this record, a failover would not check that the successor has every acknowledged commit.
             new Row(Acknowledgers.TAG, OnRestore.ADD, OnRequest.NOTHING),

@@ -7,6 +7,7 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.Discard;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationGap;
@@ -82,6 +83,13 @@ public record ReservedState(ReplicatedState state) {
                         .filter(job -> job.clusters().stream().map(job::labelOn).anyMatch(value::equals))
                         .findFirst()
                         .map(job -> prefix + " while " + job.label() + " is open; cancel the job instead");
+            case REMOVE_AFTER_REWIND ->
+                state.metadata().discardRecords().of(server).stream()
+                        .filter(discard ->
+                                discard.method() == Discard.Method.REWIND && discard.state() == Discard.State.PLANNED)
+                        .findFirst()
+                        .map(rewind -> prefix + ", because its unfinished rewind may have undone rows; repeat"
+                                + " rejoin --rewind, or rebuild or restore the server");
         });
     }
 

@@ -110,6 +110,7 @@ class ReservedTagsTest {
             case NOTHING -> "Read";
             case REMOVE -> "Read, remove";
             case REMOVE_AFTER_JOB -> "Read; remove unless its job is open";
+            case REMOVE_AFTER_REWIND -> "Read; remove unless a rewind is unfinished";
             case SET_OR_REMOVE -> "Read, set, remove";
         };
         return line("Tag `" + row.name() + "`", restore, request);

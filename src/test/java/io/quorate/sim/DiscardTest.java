@@ -7,13 +7,18 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.model.Discard;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.service.ReservedState;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.InterruptedUndo;
 import io.quorate.sim.server.SimServer;
@@ -255,6 +260,43 @@ class DiscardTest {
 
             assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG);
             assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
+        });
+    }
+
+    @Test
+    void theTagOfAnInterruptedRewindStaysUntilTheTransactionsAreGone() {
+        afterFailover(Flavor.MYSQL, "rewind", () -> {
+            Change untag = new MetadataChange.DeleteTag(oldPrimary.key(), PendingCopy.TAG);
+            AtomicBoolean isInterrupted = new AtomicBoolean();
+            sim.faults().beforeStatement(statement -> statement.text().startsWith("undo"), () -> {
+                sim.faults().crashLeader(Duration.ofSeconds(5));
+                isInterrupted.set(true);
+            });
+            restartOldPrimary();
+            sim.await("the undo", isInterrupted::get);
+
+            assertThat(new ReservedState(sim.state()).refusal(untag)).isPresent();
+
+            awaitRetired("db1");
+            assertThat(sim.tags("db1")).doesNotContainKey(PendingCopy.TAG);
+        });
+    }
+
+    @Test
+    void nothingIsDiscardedUntilEveryNodeCanStoreTheRecord() {
+        afterFailover(Flavor.MYSQL, "attach", () -> {
+            SimServer replica = primary().connectedReplicas().get(0);
+            GtidSet errant = replica.commitErrantTransaction().gtid().orElseThrow();
+            sim.checkedCluster(replica).markTampered(replica);
+            sim.raft().supportedFormat = Formats.V7;
+
+            assertThat(operator.resetErrantGtids(replica.name())).containsInstanceOf(OperationReport.Refused.class);
+            assertThat(replica.executed().contains(errant)).isTrue();
+
+            sim.raft().supportedFormat = Formats.V8;
+            operator.resetErrantGtids(replica.name());
+
+            assertThat(awaitRetired(replica.name()).gtids()).isEqualTo(errant);
         });
     }
 

@@ -21,13 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stores the {@link Discard} of an erasure before anything is deleted. The reconciler does the rest. Methods block. */
 record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices services) {
-
-    private static final Logger LOG = LoggerFactory.getLogger(DiscardRecorder.class);
 
     /** Returns why the reset must not start. */
     Optional<Refusal> recordReset(Optional<Discard.Export> export) {
@@ -43,7 +39,10 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices se
             return Optional.empty();
         }
         if (!services.log().supports(Formats.V8)) {
-            return withoutRecord(unique);
+            return Optional.of(new Refusal(
+                    RefusalCode.TOPOLOGY_CHANGED,
+                    "the transactions to discard cannot be recorded, because not every node supports log format 8",
+                    "finish the upgrade"));
         }
         return services.tasks()
                 .await(services.log()
@@ -53,21 +52,6 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices se
                                 : Optional.of(String.valueOf(failure.getMessage()))))
                 .map(reason -> Refusal.of(
                         RefusalCode.NOT_LEADER, "the transactions to discard cannot be recorded: " + reason));
-    }
-
-    /** An automatic erasure can wait for the end of a rolling upgrade. An operator's command must keep working. */
-    private Optional<Refusal> withoutRecord(UniqueTransactions unique) {
-        if (erasure.needsProofOfFailure()) {
-            return Optional.of(new Refusal(
-                    RefusalCode.TOPOLOGY_CHANGED,
-                    "the transactions to discard cannot be recorded, because not every node supports log format 8",
-                    "finish the upgrade"));
-        }
-        LOG.warn(
-                "{} may issue the discarded GTIDs {} again, because not every node supports log format 8",
-                erasure.server(),
-                unique.gtids().toLine());
-        return Optional.empty();
     }
 
     private Discard discard(String id, UniqueTransactions unique, Optional<Discard.Export> export) {
