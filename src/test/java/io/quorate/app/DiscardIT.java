@@ -8,6 +8,7 @@ import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
+import io.quorate.health.alerts.MockWebhook;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
@@ -16,8 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +36,14 @@ class DiscardIT {
     private FailoverFixture fixture;
 
     private void start(ServerDistribution distribution) {
+        start(distribution, 2);
+    }
+
+    private void start(ServerDistribution distribution, int replicas) {
         fixture = FailoverFixture.start(
                 distribution,
-                builder -> builder.behindStallableLinks().replicas(2).with(LosslessSemiSync.options(distribution)),
+                builder ->
+                        builder.behindStallableLinks().replicas(replicas).with(LosslessSemiSync.options(distribution)),
                 Map.of(
                         "Durability", "lossless",
                         "DurabilityOnTooFewReplicas", "block",
@@ -156,11 +164,7 @@ class DiscardIT {
             crashWithWaitingCommit();
             fixture.operator().disableRecoveries();
             oldPrimary.start();
-            awaitThat("the archiver has reconnected")
-                    .until(() -> oldPrimary
-                            .queryOne(
-                                    "SELECT 1 FROM information_schema.processlist WHERE user = 'archiver' AND command LIKE 'Binlog%'")
-                            .isPresent());
+            awaitThat("the archiver has reconnected").until(() -> hasArchiver(oldPrimary));
 
             fixture.operator().enableRecoveries();
 
@@ -168,8 +172,77 @@ class DiscardIT {
         }
     }
 
+    /** The server notices the end of a connection only when it next writes to it. */
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
+    void theSessionOfADeadArchiverDoesNotKeepAFormerPrimaryFromReturning(ServerDistribution distribution)
+            throws IOException {
+        start(distribution);
+        SandboxServer oldPrimary = fixture.primary();
+        BinlogArchive.createAccount(oldPrimary);
+        crashWithWaitingCommit();
+        fixture.operator().disableRecoveries();
+        oldPrimary.start();
+        try (BinlogArchive archive = new BinlogArchive(folder.resolve("archive"))) {
+            archive.follow(oldPrimary);
+            awaitThat("the archiver has read the log").until(() -> archive.holds(oldPrimary, "archiver"));
+            fixture.awaitProbeRounds(2);
+        }
+        assertThat(hasArchiver(oldPrimary)).isTrue();
+
+        fixture.operator().enableRecoveries();
+
+        awaitThat("the former primary replicates")
+                .atMost(Duration.ofSeconds(45))
+                .until(() -> oldPrimary.replication().isRunning());
+        assertThat(hasArchiver(oldPrimary)).isFalse();
+    }
+
+    private static boolean hasArchiver(SandboxServer server) {
+        return server.queryOne(
+                        "SELECT 1 FROM information_schema.processlist WHERE user = 'archiver' AND command LIKE 'Binlog%'")
+                .isPresent();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MARIADB_10_11"})
+    void aReplicaThatFetchesTheWaitingCommitFromTheFencedPrimaryReturnsWithIt(ServerDistribution distribution) {
+        start(distribution, 3);
+        SandboxServer oldPrimary = fixture.primary();
+        SandboxServer replica = fixture.servers().replicas().get(2);
+        replica.kill();
+        awaitThat("the replica no longer acknowledges")
+                .until(() -> Acknowledgers.of(fixture.member(oldPrimary))
+                        .filter(record ->
+                                record.isGuaranteed() && !record.servers().contains(replica.key()))
+                        .isPresent());
+        SandboxServer successor = crashWithWaitingCommit();
+        oldPrimary.start();
+        StallableLink link = replica.link().orElseThrow();
+        link.stallOnly("quorate");
+        replica.start();
+        replica.execute("START REPLICA");
+        awaitThat("the replica has the commit").until(() -> noteCount(replica) == 1);
+
+        link.resume();
+
+        for (SandboxServer server : List.of(replica, oldPrimary)) {
+            awaitThat(server + " replicates from the successor")
+                    .until(() -> server.replication().isRunning()
+                            && server.replication().source().equals(Optional.of(successor.key())));
+            assertThat(noteCount(server)).isZero();
+        }
+    }
+
+    private static int noteCount(SandboxServer server) {
+        return Integer.parseInt(
+                server.queryOne("SELECT COUNT(*) FROM app.notes").orElseThrow());
+    }
+
     @Test
-    void aResetReplicaIssuesNoDiscardedGtid() {
+    void aResetReplicaIssuesNoDiscardedGtidAndAnAlertNamesIt() throws IOException {
         start(ServerDistribution.MYSQL_8_4);
         SandboxServer replica = fixture.servers().replicas().get(0);
         replica.execute("SET GLOBAL super_read_only = 0", "INSERT INTO app.notes VALUES (1)");
@@ -178,7 +251,24 @@ class DiscardIT {
 
         JsonNode discard = awaitRetired();
         assertThat(discard.path("method").asText()).isEqualTo("reset");
+        assertAlertNames(discard);
         assertNextGtidIsNew(fixture.primary(), replica, discard);
+    }
+
+    private void assertAlertNames(JsonNode discard) throws IOException {
+        try (MockWebhook chat = new MockWebhook()) {
+            Map<String, String> receiver = Map.of("type", "slack", "url", chat.url("/"));
+            fixture.node()
+                    .editConfiguration(Map.of("AlertDelaySeconds", 1, "AlertReceivers", Map.of("chat", receiver)));
+            fixture.node().reload();
+            awaitThat("the alert arrives")
+                    .untilAsserted(() -> assertThat(chat.requests())
+                            .anySatisfy(request -> assertThat(
+                                            request.body().path("text").asText())
+                                    .contains(
+                                            discard.path("gtids").asText(),
+                                            discard.path("exportFile").asText())));
+        }
     }
 
     private List<String> findings(String code) {

@@ -59,6 +59,8 @@ class FailoverAlertsIT {
                     .until(() -> chat.requests().stream()
                             .anyMatch(request ->
                                     request.body().toString().contains("to " + newPrimary.key() + " succeeded")));
+            assertThat(chat.requests())
+                    .anyMatch(request -> request.body().toString().contains("Commits possibly lost"));
             fixture.awaitHealthy(newPrimary, 2);
 
             newPrimary.kill();

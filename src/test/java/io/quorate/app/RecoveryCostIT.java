@@ -6,6 +6,9 @@ import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.ClientSettings;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Recovery;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.RecoveryRecord;
@@ -61,7 +64,17 @@ class RecoveryCostIT {
             JsonNode transactions = cost(cluster, recovery).path("transactions");
             assertThat(transactions.path("transactions").asText()).isEqualTo(unsent.toLine());
             assertThat(transactions.path("count").asInt()).isEqualTo(unsentCommits);
+            assertThat(costInTheJavaClient(cluster))
+                    .returns(unsentCommits == 0 ? "nothing_lost" : "lost", Recovery.Cost::verdict)
+                    .returns(reason, Recovery.Cost::reason)
+                    .returns(unsent.toLine(), cost -> cost.transactions().orElse(""));
         }
+    }
+
+    private static Recovery.Cost costInTheJavaClient(ThreeServerFixture cluster) {
+        QuorateClient client =
+                QuorateClient.of(ClientSettings.of(cluster.fixture.operator().uri()));
+        return QuorateClient.await(client.recoveries().recent(0)).get(0).cost().orElseThrow();
     }
 
     private static JsonNode cost(ThreeServerFixture cluster, RecoveryRecord recovery) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.config.hooks.OnFailure;
 import io.quorate.model.InstanceKey;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Formats a hook event as JSON, for standard input and webhooks. Fields may be added; any other change requires a new
@@ -48,7 +49,7 @@ final class EventJson {
         event.set("failure", failure(context.failure()));
         event.set("cluster", cluster(context.cluster()));
         event.put("isSuccessful", context.successor().isPresent());
-        context.cost().ifPresent(cost -> event.put("cost", cost.name().toLowerCase(java.util.Locale.ROOT)));
+        context.cost().ifPresent(cost -> event.put("cost", cost.name().toLowerCase(Locale.ROOT)));
         event.set("lostReplicas", keys(context.lostReplicas()));
         context.successor()
                 .ifPresentOrElse(

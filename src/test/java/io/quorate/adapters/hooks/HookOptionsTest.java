@@ -11,6 +11,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.hooks.OnFailure;
 import io.quorate.control.act.recovery.run.control.PostHooks;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.RecoveryCost.Verdict;
 import io.quorate.model.RecoveryRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,8 +47,9 @@ class HookOptionsTest {
 
     @Test
     void passesTheEventAsJsonOnStandardInput() throws IOException {
-        HookResult result =
-                run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), command("cat", HookOptions.DEFAULTS));
+        HookContext context = SampleHookContexts.afterRecovery().withCost(Optional.of(Verdict.POSSIBLY_LOST));
+
+        HookResult result = run(HookPoint.POST_FAILOVER, context, command("cat", HookOptions.DEFAULTS));
 
         JsonNode event = new ObjectMapper().readTree(result.outcomes().get(0).outputTail());
         assertThat(event.path("id").asText()).isEqualTo("1:abc/PostFailoverProcesses/1");
@@ -59,6 +61,7 @@ class HookOptionsTest {
         assertThat(event.at("/cluster/alias").asText()).isEqualTo("shop");
         assertThat(event.at("/successor/port").asInt()).isEqualTo(3307);
         assertThat(event.path("isSuccessful").asBoolean()).isTrue();
+        assertThat(event.path("cost").asText()).isEqualTo("possibly_lost");
     }
 
     @Test

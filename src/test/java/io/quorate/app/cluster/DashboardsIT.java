@@ -201,6 +201,7 @@ class DashboardsIT {
 
         Files.createFile(folder.resolve("release-hook"));
         console.awaitScreen("succeeded", "shop \\(" + awaitNotification("quorate.recovery.ended", "successor"));
+        assertThat(awaitNotification("quorate.recovery.ended", "cost")).isEqualTo("possibly_lost");
         prometheus.awaitData(
                 "quorate_cluster_primary_up{cluster='shop'} == 1 and quorate_cluster_last_recovery_success == 1");
         prometheus.awaitData(

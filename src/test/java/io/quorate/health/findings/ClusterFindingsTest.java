@@ -260,7 +260,7 @@ class ClusterFindingsTest {
 
         assertThat(codes()).containsExactly("errant_transactions");
         assertThat(findings().get(0).since()).isEqualTo(fleet.now());
-        assertThat(findings().get(0).message()).startsWith("2 transactions");
+        assertThat(findings().get(0).message()).contains("2 errant transactions");
         assertThat(findings().get(0).action().kind()).isEqualTo(Kind.EXPORT_TRANSACTIONS);
     }
 

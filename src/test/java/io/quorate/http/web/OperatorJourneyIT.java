@@ -286,7 +286,10 @@ class OperatorJourneyIT {
         exportErrantTransactions();
         runWithConfirmation(replica2, "forget-errant");
         String uuid = replica2.queryOne("SELECT @@server_uuid").orElseThrow();
-        assertThat(replica2.queryOne("SELECT @@gtid_executed").orElse("")).doesNotContain(uuid);
+        user.click(cardSelector(replica2) + " a");
+        user.sees("table[aria-label=discarded]", "reset", uuid + ":1", "retired");
+        user.assertAccessible("discarded");
+        open("#/cluster/" + originalPrimary.key());
 
         originalPrimary.execute("CREATE DATABASE errant");
         user.sees(cardSelector(replica2), "SQL stopped");
@@ -300,7 +303,7 @@ class OperatorJourneyIT {
         user.submit();
         user.confirm(replica2.key());
         assertThat(originalPrimary.queryOne("SELECT @@gtid_executed").orElse(""))
-                .contains(uuid);
+                .contains(uuid + ":1-2");
         user.runMenuCommand(replica2.key(), "set-read-only");
         assertThat(replica2.reportsReadOnly()).isTrue();
     }

@@ -30,9 +30,9 @@ final class JdbcBinaryLogs implements BinaryLogs.Writer {
      */
     private static final int HEADER_EVENT_COUNT = 5;
 
-    /** {@code ER_OPTION_PREVENTS_STATEMENT}. */
     private static final int NO_SUCH_THREAD = 1094;
 
+    /** {@code ER_OPTION_PREVENTS_STATEMENT}. */
     private static final int READ_ONLY = 1290;
 
     private static final int LOCK_WAIT_SECONDS = 3;
