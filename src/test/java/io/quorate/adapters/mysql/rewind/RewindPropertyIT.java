@@ -29,7 +29,7 @@ class RewindPropertyIT {
     private static final int FIRST_SEED = Integer.getInteger("rewind.firstSeed", 1);
 
     static Stream<ServerDistribution> versions() {
-        return Stream.of(System.getProperty("rewind.versions", "MYSQL_8_4,MARIADB_11_4")
+        return Stream.of(System.getProperty("rewind.versions", "MYSQL_8_4,MARIADB_10_11")
                         .split(","))
                 .map(ServerDistribution::valueOf);
     }
