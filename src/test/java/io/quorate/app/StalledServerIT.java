@@ -49,9 +49,11 @@ class StalledServerIT {
             fixture.awaitMoreRows();
             fixture.awaitAsserted(
                     "readiness chooses the healthy replica",
-                    () -> assertThat(fixture.readiness().at("/summary").toString())
-                            .contains(healthy.key().toString())
-                            .doesNotContain("not_ready"));
+                    () -> assertThat(fixture.readiness().path("summary"))
+                            .returns("ready", summary -> summary.path("state").asText())
+                            .returns(
+                                    healthy.key().toString(),
+                                    summary -> summary.path("successor").asText()));
             if (isForced) {
                 disk.client().run("disable-global-recoveries");
             }

@@ -205,6 +205,12 @@ public final class AnalysisMemory {
         return clientRefusals.refusalDuration(member);
     }
 
+    /** Whether a server's write probes are failing, which time alone turns into a diagnosis. */
+    public boolean hasFailingWriteProbes() {
+        return writeFailuresByServer.values().stream()
+                .anyMatch(failures -> failures.latest().isFailure());
+    }
+
     /** The server's current run of consecutive failed write probes. */
     Optional<WriteFailures> writeFailures(InstanceKey key) {
         return Optional.ofNullable(writeFailuresByServer.get(key));

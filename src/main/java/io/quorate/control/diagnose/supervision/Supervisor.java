@@ -279,7 +279,7 @@ final class Supervisor implements SupervisedCluster {
         }
         Instant now = now();
         AnalysisSettings settings = services.policy(name).analysis();
-        if (timing.canSkipReview(topology, settings, now)) {
+        if (!memory.hasFailingWriteProbes() && timing.canSkipReview(topology, settings, now)) {
             // Tests and simulations run with assertions.
             assert !queuedReviews.isEmpty()
                             || ReviewTiming.hasNoProblem(Analyzer.analyze(topology, settings, memory, now))
