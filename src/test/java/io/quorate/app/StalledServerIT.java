@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.FailingDisk.Fault;
 import io.quorate.cli.InProcessClient;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,11 +51,10 @@ class StalledServerIT {
             fixture.awaitMoreRows();
             fixture.awaitAsserted(
                     "readiness chooses the healthy replica",
-                    () -> assertThat(fixture.readiness().path("summary"))
-                            .returns("ready", summary -> summary.path("state").asText())
-                            .returns(
-                                    healthy.key().toString(),
-                                    summary -> summary.path("successor").asText()));
+                    () -> assertThat(Stream.of("/summary/state", "/summary/successor")
+                                    .map(fixture.readiness()::at)
+                                    .map(JsonNode::asText))
+                            .containsExactly("ready", healthy.key().toString()));
             if (isForced) {
                 disk.client().run("disable-global-recoveries");
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import java.time.Duration;
@@ -44,6 +45,31 @@ class DiagnosisOnlyTest {
 
             assertNoRecovery(sim, cluster);
         });
+    }
+
+    /** The wait ends between two probes, so only the supervisor's timer can notice it. */
+    @Test
+    void failedWriteProbesBecomeADiagnosisByTimeAlone() {
+        for (int offset = 0; offset < 5; offset++) {
+            Duration delay = Duration.ofSeconds(offset);
+            Simulation.run(sim -> {
+                SimCluster cluster = new SimCluster(sim, "replica1", "replica2");
+                sim.start();
+                cluster.awaitHealthy("primary", 2);
+                cluster.stopLoad();
+                sim.sleep(delay);
+
+                for (int i = 0; i < 2; i++) {
+                    WriteCheckResult timeout = new WriteCheckResult(
+                            sim.key("primary"), sim.clock().instant(), WriteCheckResult.Result.FAILED, "timed out");
+                    sim.awaitLeader().controlPlane().supervisors().observeWrite(timeout);
+                    sim.sleep(Duration.ofSeconds(1));
+                }
+
+                cluster.awaitDiagnosis("primary", "MasterCannotWrite", "");
+                assertNoRecovery(sim, cluster);
+            });
+        }
     }
 
     @Test
