@@ -81,7 +81,8 @@ class AdviceIT {
     @EnumSource(names = {"ASYNCHRONOUS", "LOSSLESS"})
     @Resolves({FAILOVER_BLOCKED, FAILOVER_OFF, RECOVERIES_DISABLED, RECOVERY_UNACKNOWLEDGED})
     void eachObstacleOfAFailoverIsRemoved(Durability durability) {
-        start(durability);
+        // Otherwise the block after a failover would end by itself.
+        start(durability, Map.of("DurabilityFailoversPerHour", 0));
         shop.run("policy shop set recoverPrimary=false");
         killPrimaryAndFollow("recover db1:3306");
         shop.follow(RECOVERY_UNACKNOWLEDGED, "ack-recovery");

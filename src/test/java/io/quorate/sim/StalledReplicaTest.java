@@ -7,9 +7,11 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.RelayLogStall;
+import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,6 +57,27 @@ class StalledReplicaTest {
                     "db2 follows the successor",
                     () -> sim.server("db2").source().equals(failover.successor())
                             && sim.server("db2").isReplicating());
+        });
+    }
+
+    /** MySQL can exit when it stops an I/O thread on a full disk. */
+    @Test
+    void itsCrashDuringTheFailoverDoesNotDelayThePromotion() {
+        Simulation.run(sim -> {
+            sim.addLoad(Duration.ofMillis(100));
+            start(sim, Flavor.MYSQL, "db2", "db3");
+            sim.server("db2").stallRelayLog(RelayLogStall.VISIBLE);
+            sim.sleep(DETECTION_TIME);
+            sim.faults()
+                    .beforeStatement(
+                            statement -> statement.server() == sim.server("db2")
+                                    && statement.kind() == Statement.Kind.STOP_REPLICATION,
+                            () -> sim.faults().kill("db2"));
+
+            sim.faults().kill("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
+            assertThat(sim.server("db2").isRunning()).isFalse();
         });
     }
 

@@ -269,7 +269,7 @@ class OperatorJourneyIT {
         replica2.replication().start();
 
         open("#/cluster/" + originalPrimary.key());
-        user.sees(cardSelector(replica2) + ".ok");
+        user.sees(cardSelector(replica2), "lag 0 s");
         user.chooseMenuCommand(originalPrimary.key(), "failover");
         user.fill("target", replica1.key().toString());
         user.submit();
@@ -340,7 +340,7 @@ class OperatorJourneyIT {
         user.click(".bar [data-command=switch-recoveries]");
         user.save();
         user.sees(cardSelector(replica1) + ".primary.ok");
-        user.sees(cardSelector(replica2) + ".replica.ok");
+        user.sees(cardSelector(replica2) + ".replica", "lag 0 s");
         replica1.kill();
         user.sees(".verdict.failing");
         user.assertAccessible("failing");

@@ -69,18 +69,37 @@ final class StalledAcknowledgers {
                     && (ReplicaStall.hiddenSince(replica).isPresent() || (cannotStop(replica) && isRedundant(replica)))
                     && triedReplicas.add(replica.key())) {
                 silence(replica);
+            } else if (hasExitedAfterLeavingPrimary(replica) && triedReplicas.add(replica.key())) {
+                context.record(replica.key() + " was stalled, no longer acknowledged commits, and has exited");
+                state.failure = state.failure.withSilenced(replica.key());
             }
         }
     }
 
-    /** A thread that is connecting to a hung primary stops after a while, and its replica can then be promoted. */
-    private boolean cannotStop(Member replica) {
-        boolean isPrimaryRefusing = state.failure
-                .topology()
-                .member(state.failure.failed())
-                .flatMap(primary -> primary.observation().failure())
+    /** MySQL can exit when it stops an I/O thread on a full disk. A probe since the primary's death has its last position. */
+    private boolean hasExitedAfterLeavingPrimary(Member replica) {
+        Topology topology = state.failure.topology();
+        InstanceKey primary = state.failure.failed();
+        return state.measurement.failures().containsKey(replica.key())
+                && replica.isLastCheckValid()
+                && hasLeftPrimary(replica)
+                && topology.member(primary)
+                        .flatMap(failed -> failed.observation().continuity().refusedSince())
+                        .flatMap(diedAt -> replica.observation().lastSeen().filter(diedAt::isBefore))
+                        .isPresent()
+                && isRefusing(probe(context, topology, List.of(replica.key())), replica.key());
+    }
+
+    private static boolean isRefusing(Topology topology, InstanceKey server) {
+        return topology.member(server)
+                .flatMap(member -> member.observation().failure())
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                 .isPresent();
+    }
+
+    /** A thread that is connecting to a hung primary stops after a while, and its replica can then be promoted. */
+    private boolean cannotStop(Member replica) {
+        boolean isPrimaryRefusing = isRefusing(state.failure.topology(), state.failure.failed());
         ReplicaPosition position = state.measurement.positions().get(replica.key());
         return position != null
                 && state.measurement.connectingReplicas().contains(replica.key())
