@@ -137,6 +137,15 @@ public final class ConcurrentWriters implements AutoCloseable {
 
     @Override
     public void close() {
+        disconnect(writers);
+    }
+
+    /** Afterwards no two commits share a group. */
+    void keepOnlyOne() {
+        disconnect(writers.subList(1, writers.size()));
+    }
+
+    private static void disconnect(List<Writer> writers) {
         for (Writer writer : writers) {
             try {
                 // Uses abort() because close() would block on a hung server.

@@ -77,6 +77,8 @@ class FailingDiskIT {
     void aRestartDropsTheGtidsOfThoseCommitsAndTheServerRejoins() {
         try (FailingDisk disk =
                 FailingDisk.start(ServerDistribution.MARIADB_10_11, "primary", Fault.FULL_LOGS, Map.of())) {
+            // The log can hold the first commits of a group whole, and a restart keeps those.
+            disk.fixture.writers.keepOnlyOne();
             disk.fail();
             SandboxServer successor = disk.awaitSuccessor();
             disk.awaitFinding("unacknowledged_transactions", "info");
