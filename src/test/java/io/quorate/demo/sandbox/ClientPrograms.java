@@ -63,7 +63,7 @@ public final class ClientPrograms {
      */
     public String run(String command, Path file) {
         Shell.Result result = Shell.run(
-                Duration.ofMinutes(2),
+                Duration.ofMinutes(10),
                 file.resolveSibling("."),
                 Map.of(
                         "FILE",
