@@ -20,48 +20,48 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <scala.binary.version>2.13</scala.binary.version>
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
-    <slf4j.version>1.7.36</slf4j.version>
-    <logback.version>1.2.13</logback.version>
-    <jackson.version>2.22.4</jackson.version>
-    <connectorj.version>9.7.0</connectorj.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.23.1</jackson.version>
+    <connectorj.version>26.10.0</connectorj.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <hikari.version>7.1.0</hikari.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.7</zookeeper.version>
-    <netty.version>4.1.142.Final</netty.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <netty.version>4.2.22.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <re2j.version>1.8</re2j.version>
-    <zstd.version>1.5.7-9</zstd.version>
-    <binlog-connector.version>0.41.5</binlog-connector.version>
-    <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
+    <re2j.version>1.9</re2j.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <binlog-connector.version>0.42.1</binlog-connector.version>
+    <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <lanterna.version>3.1.5</lanterna.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>11.39</nimbus.version>
+    <nimbus.version>11.39.1</nimbus.version>
     <angus.mail.version>2.0.5</angus.mail.version>
-    <greenmail.version>2.1.13</greenmail.version>
-    <d3.hierarchy.version>3.1.2</d3.hierarchy.version>
-    <axe.version>4.11.1</axe.version>
+    <greenmail.version>2.1.19</greenmail.version>
+    <d3.hierarchy.version>3.1.3</d3.hierarchy.version>
+    <axe.version>4.14.1</axe.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <jsonschema.version>2.0.1</jsonschema.version>
-    <mariadb.connector.version>3.5.11</mariadb.connector.version>
-    <flyway.version>12.11.0</flyway.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jsonschema.version>3.0.9</jsonschema.version>
+    <mariadb.connector.version>4.0.0</mariadb.connector.version>
+    <flyway.version>13.15.0</flyway.version>
     <!-- Version 5 has no open-source licence. -->
     <liquibase.version>4.33.0</liquibase.version>
-    <spring.version>7.0.11</spring.version>
-    <hibernate.version>7.2.25.Final</hibernate.version>
-    <selenium.version>4.52.0</selenium.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <spring.version>7.1.1</spring.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
+    <selenium.version>4.55.0</selenium.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- The number of JVMs that run test classes in parallel. Use 1 to keep tests from competing for the CPU. -->
     <test.forks>3</test.forks>
@@ -84,8 +84,6 @@
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. That holds for the
          simulations too. -->
     <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
-    <!-- The JVM that runs integration tests, except the serial and the heavy ones. -->
-    <test.jvm>${java.home}/bin/java</test.jvm>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
     <test.tags>smoke</test.tags>
     <test.skipUnit>${skipTests}</test.skipUnit>
@@ -97,7 +95,6 @@
     <quorate.seed/>
     <build.folder>${project.basedir}/target</build.folder>
     <classes.folder>classes</classes.folder>
-    <javac.warnings>all,-processing,-serial,-options,-classfile,-try</javac.warnings>
   </properties>
 
   <dependencyManagement>
@@ -312,7 +309,7 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
-      <!-- Needed only by the ZooKeeper server, or by a client transport that Quorate does not use. -->
+      <!-- Needed only by the ZooKeeper server, or by a client transport or server lookup that Quorate does not use. -->
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -333,6 +330,10 @@
         <exclusion>
           <groupId>org.apache.yetus</groupId>
           <artifactId>audience-annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>dnsjava</groupId>
+          <artifactId>dnsjava</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -575,7 +576,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -585,17 +586,15 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
-                  <message>Only Akka 2.8.5 and Akka HTTP 10.5.3 are under the Apache licence (docs/internals/adr/0001), and Akka 2.8 needs slf4j 1.7.</message>
+                  <message>Only Akka 2.8.5 and Akka HTTP 10.5.3 are under the Apache licence (docs/internals/adr/0001).</message>
                   <excludes>
                     <exclude>com.typesafe.akka:*</exclude>
-                    <exclude>org.slf4j:slf4j-api:[1.8,)</exclude>
-                    <exclude>ch.qos.logback:*:[1.3,)</exclude>
                   </excludes>
                   <includes>
                     <include>com.typesafe.akka:*:[${akka.version}]</include>
@@ -613,12 +612,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <compilerArgs>
@@ -630,7 +629,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -645,7 +644,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- A large young generation in huge pages saves the simulations a tenth of their CPU time. -->
           <argLine>${test.options} -Xms768m -Xmn512m -XX:+UseTransparentHugePages</argLine>
@@ -660,7 +659,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <argLine>${test.options} "-Djava.io.tmpdir=${test.tmp}"</argLine>
@@ -682,7 +681,6 @@
             <configuration>
               <!-- Tests mostly wait for servers. Each fork has its own ports, addresses and directories. -->
               <forkCount>${test.forks}</forkCount>
-              <jvm>${test.jvm}</jvm>
               <excludes>
                 <exclude>${test.serial}</exclude>
                 <exclude>${test.heavy}</exclude>
@@ -729,7 +727,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <!-- The scripts in bin/ compare the age of the jars with that of the sources. -->
           <forceCreation>true</forceCreation>
@@ -831,7 +829,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- Other versions of servers and of Connector/J, used only by integration tests. -->
+          <!-- Older versions of servers and of Connector/J, used only by integration tests. -->
           <execution>
             <id>test-servers</id>
             <phase>pre-integration-test</phase>
@@ -856,16 +854,9 @@
                 <artifactItem>
                   <groupId>com.mysql</groupId>
                   <artifactId>mysql-connector-j</artifactId>
-                  <version>9.6.0</version>
+                  <version>9.7.0</version>
                   <outputDirectory>${project.build.directory}/drivers</outputDirectory>
                   <destFileName>older.jar</destFileName>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.mysql</groupId>
-                  <artifactId>mysql-connector-j</artifactId>
-                  <version>26.10.0</version>
-                  <outputDirectory>${project.build.directory}/drivers</outputDirectory>
-                  <destFileName>newer.jar</destFileName>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -904,7 +895,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xlint:${javac.warnings}</arg>
+                <!-- this-escape flags the constructors that pass `this` to Akka. -->
+                <arg>-Xlint:all,-processing,-serial,-options,-classfile,-try,-this-escape</arg>
                 <arg>-Werror</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF</arg>
               </compilerArgs>
@@ -965,7 +957,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>assemble</id>
@@ -1037,7 +1029,7 @@
                   <requires>
                     <!-- Only the default Java of a distribution provides the name without a version. -->
                     <require>
-                      <name>(jre-17-headless or jre-21-headless or jre-25-headless)</name>
+                      <name>jre-25-headless</name>
                     </require>
                     <require>
                       <name>bash</name>
@@ -1198,7 +1190,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -1278,16 +1270,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Disables a lint that JDK 17 lacks. It flags constructors that pass `this` to Akka. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <javac.warnings>all,-processing,-serial,-options,-classfile,-try,-this-escape</javac.warnings>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -1,10 +1,10 @@
 # The build context is the unpacked tarball, which contains this file.
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
 FROM ${BASE}
 
 # curl is for hooks. tini reaps the processes that hooks leave behind.
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends default-jre-headless curl procps tini \
+    && apt-get install --yes --no-install-recommends openjdk-25-jre-headless curl procps tini \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 quorate \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorate --shell /usr/sbin/nologin quorate \

@@ -2,7 +2,7 @@
 #
 #   QUORATE_JAVA_HOME   the JDK to use instead of the newest one found
 
-# The feature release of a JDK folder (17, 25 …), from the file in it that says so; nothing when it is none.
+# The feature release of a JDK folder (25, 26 …), from the file in it that says so; nothing when it is none.
 release_of() {
   [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 0
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
@@ -18,17 +18,16 @@ newest_java_home() {
       best=$release found=$folder
     fi
   done
-  [ "$best" -ge 17 ] ||
-    die "found no Java 17 or newer. Set QUORATE_JAVA_HOME, or on Debian install default-jre-headless (default-jdk-headless to build)."
+  [ "$best" -ge 25 ] ||
+    die "found no Java 25 or newer. Set QUORATE_JAVA_HOME, or on Debian 13 install openjdk-25-jre-headless (openjdk-25-jdk-headless to build)."
   printf '%s\n' "$found"
 }
 
-# Sets java_home and release, and options to what every program of ours needs on that release.
+# Sets java_home and release, and options to what every program of ours needs.
 choose_java() {
   java_home=${QUORATE_JAVA_HOME:-$(newest_java_home)} || exit
   release=$(release_of "$java_home")
   [ -n "$release" ] || die "$java_home is not a Java runtime: it lacks bin/java or the file 'release'. Correct QUORATE_JAVA_HOME."
-  [ "$release" -ge 17 ] || die "$java_home is older than Java 17. Correct QUORATE_JAVA_HOME."
-  options=(-XX:+UseSerialGC)
-  [ "$release" -lt 24 ] || options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+  [ "$release" -ge 25 ] || die "$java_home is older than Java 25. Correct QUORATE_JAVA_HOME."
+  options=(-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }

@@ -54,11 +54,11 @@ add_sizing_options() {
     options+=(-XX:+UseTransparentHugePages)
   fi
   # The JVM runs a full collection whenever 15% of the code cache has been filled, as can happen during a failover.
-  # shellcheck disable=SC2154 # choose_java sets release
-  ((release < 20)) || options+=(-XX:SweeperThreshold=75)
+  options+=(-XX:SweeperThreshold=75)
   # The JVM would not start if the operator's maximum were below the minimum.
   [[ ${QUORATE_JAVA_OPTS:-} != *MaxHeapFreeRatio* ]] || options+=(-XX:MinHeapFreeRatio=10)
   # Older JVMs miss the limit of a parent group, and every limit on Linux 6.12 and later. Java 26 deprecates the option.
+  # shellcheck disable=SC2154 # choose_java sets release
   if ((memory_mb != host_memory_mb && release < 26)); then
     options+=("-XX:MaxRAM=${memory_mb}m")
   fi

@@ -16,7 +16,7 @@ build() {
   local mirror container
   # shellcheck disable=SC2016 # APT expands the format.
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 'Identifier: Packages' | sed -n 1p)
-  debootstrap --variant=minbase bookworm "$folder/base" "$mirror"
+  debootstrap --variant=minbase trixie "$folder/base" "$mirror"
   container=$(buildah from scratch)
   buildah add "$container" "$folder/base" /
   buildah commit --rm "$container" base

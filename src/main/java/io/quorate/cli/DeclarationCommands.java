@@ -102,7 +102,7 @@ record DeclarationCommands(CommandArguments arguments, OutputMode mode, Style st
         String summary = count(changes.size(), "change") + " in " + count(clusterCount, "cluster");
         lines.add("");
         lines.add(isDryRun ? "Dry run: " + summary + ". Nothing was applied." : "Applied " + summary + ".");
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static Optional<String> diffLine(String sign, JsonNode change, String side) {

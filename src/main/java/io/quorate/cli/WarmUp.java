@@ -46,8 +46,8 @@ public final class WarmUp {
     public static void main(String[] arguments) throws IOException {
         // These two objects are created only to load their classes. The commands below use substitutes, so that the
         // user's environment cannot affect the archive.
-        var unusedTerminal = new SystemTerminal();
-        var unusedEnvironment = Environment.ofProcess();
+        var _ = new SystemTerminal();
+        var _ = Environment.ofProcess();
         try (ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread serverThread = new Thread(() -> serve(server), "warm-up");
             serverThread.setDaemon(true);

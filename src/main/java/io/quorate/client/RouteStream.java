@@ -76,7 +76,7 @@ public final class RouteStream implements AutoCloseable {
         if (address != null) {
             StringBuilder uri = new StringBuilder(address).append("?sequence=").append(sequence);
             servers.forEach(server -> uri.append("&idle=").append(ApiPath.query(server.toUriAuthority())));
-            var unused = exchange.send(request("POST", uri.toString()));
+            var _ = exchange.send(request("POST", uri.toString()));
         }
     }
 

@@ -221,9 +221,9 @@ public final class NodeNames {
 
     /** Starts all lookups at once, so that an unresponsive DNS server costs only one timeout. */
     private void lookUpAll() {
-        var unused = lookUp(ownAddress);
+        var _ = lookUp(ownAddress);
         for (RaftNodesEntry entry : entries) {
-            unused = lookUp(entry.address());
+            var _ = lookUp(entry.address());
         }
     }
 

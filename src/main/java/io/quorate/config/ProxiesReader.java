@@ -132,7 +132,7 @@ final class ProxiesReader {
             List<String> entries = new ArrayList<>();
             list.forEach(element ->
                     substituted("clusters", element).map(this::filterEntry).ifPresent(entries::add));
-            return entries;
+            return List.copyOf(entries);
         }
 
         /** A plain entry is an alias. It must not match a cluster's name, which changes with the primary. */

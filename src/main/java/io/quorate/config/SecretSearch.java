@@ -41,21 +41,17 @@ public final class SecretSearch {
         if (value == null || !visited.add(value)) {
             return;
         }
-        if (value instanceof Secret secret) {
-            texts.add(secret.reveal());
-        } else if (value instanceof HookDefinition.Webhook webhook) {
-            texts.addAll(webhook.secretTexts());
-        } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(this::search);
-        } else if (value instanceof Collection<?> items) {
-            items.forEach(this::search);
-        } else if (value instanceof Map<?, ?> map) {
-            map.keySet().forEach(this::search);
-            map.values().forEach(this::search);
-        } else if (value instanceof Object[] items) {
-            Arrays.stream(items).forEach(this::search);
-        } else {
-            searchFields(value);
+        switch (value) {
+            case Secret secret -> texts.add(secret.reveal());
+            case HookDefinition.Webhook webhook -> texts.addAll(webhook.secretTexts());
+            case Optional<?> optional -> optional.ifPresent(this::search);
+            case Collection<?> items -> items.forEach(this::search);
+            case Map<?, ?> map -> {
+                map.keySet().forEach(this::search);
+                map.values().forEach(this::search);
+            }
+            case Object[] items -> Arrays.stream(items).forEach(this::search);
+            default -> searchFields(value);
         }
     }
 

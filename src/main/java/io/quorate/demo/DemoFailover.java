@@ -88,7 +88,7 @@ final class DemoFailover {
         console.printTimed(
                 timeline.elapsedMillis(clock.instant()), "INSERT on the new primary " + successor + " succeeded");
         for (SandboxServer replica : servers.replicas()) {
-            if (replica != promoted) {
+            if (!replica.equals(promoted)) {
                 SandboxTopology.awaitCaughtUp(replica, promoted, TIMEOUT);
                 Optional<String> rows = replica.queryOne("SELECT COUNT(*) FROM shop.orders");
                 if (!rows.equals(Optional.of("2"))) {

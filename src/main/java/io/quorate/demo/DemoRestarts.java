@@ -26,7 +26,7 @@ final class DemoRestarts {
         for (SandboxServer server : servers.servers()) {
             if (!server.isRunning()
                     && now.isAfter(
-                            stoppedSince.computeIfAbsent(server, unused -> now).plus(DELAY))) {
+                            stoppedSince.computeIfAbsent(server, _ -> now).plus(DELAY))) {
                 stoppedSince.remove(server);
                 server.start();
                 console.println("Restarted " + server.key() + " (process " + server.pid() + ")");

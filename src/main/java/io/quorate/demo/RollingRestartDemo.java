@@ -166,7 +166,7 @@ final class RollingRestartDemo implements AutoCloseable {
         Set<Long> lost = new TreeSet<>();
         Set<Long> duplicated = new TreeSet<>();
         for (SandboxServer server : servers.servers()) {
-            if (server != source) {
+            if (!server.equals(source)) {
                 SandboxTopology.awaitCaughtUp(server, source, TIMEOUT);
             }
             lost.addAll(writer.rowsMissingOn(server));

@@ -63,7 +63,7 @@ final class ConnectionProxy extends JdbcProxy {
                 if (call.argumentCount() == 0) {
                     session.rollback();
                 } else {
-                    var unused = inTransaction(call);
+                    var _ = inTransaction(call);
                 }
             }
             case "close" -> session.close();
@@ -101,8 +101,7 @@ final class ConnectionProxy extends JdbcProxy {
 
     private @Nullable SQLWarning warnings() throws SQLException {
         @Nullable SQLWarning[] warnings = {null};
-        var unused =
-                session.applyIfConnected(link -> warnings[0] = link.connection().getWarnings());
+        var _ = session.applyIfConnected(link -> warnings[0] = link.connection().getWarnings());
         return warnings[0];
     }
 

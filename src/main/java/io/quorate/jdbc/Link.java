@@ -162,7 +162,7 @@ final class Link {
             }
             return flags();
         } catch (SQLException e) {
-            var unused = isLostBy(e);
+            var _ = isLostBy(e);
             return ServerStatus.UNKNOWN;
         }
     }
@@ -174,7 +174,7 @@ final class Link {
     <T> T select(String columns, RowReader<T> reader) throws SQLException {
         // The explicit limit overrides the session's sql_select_limit.
         return query("SELECT " + columns + " LIMIT 1", rows -> {
-            var unused = rows.next();
+            var _ = rows.next();
             return reader.read(rows);
         });
     }

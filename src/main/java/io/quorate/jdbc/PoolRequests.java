@@ -20,7 +20,7 @@ final class PoolRequests {
 
     /** HikariCP calls this last when a connection is returned. */
     void clearWarnings() throws SQLException {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             session.applyIfConnected(link -> link.connection().clearWarnings());
             boolean hasState = state.hasRequestState()
                     || transaction.isLost()
@@ -37,7 +37,7 @@ final class PoolRequests {
     }
 
     void beginRequest() {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             if (!isPooled) {
                 links.forEach(link -> link.pins.keepForAllBorrowers());
                 state.save();
@@ -48,7 +48,7 @@ final class PoolRequests {
 
     /** Gives up what only the last borrower could need. */
     void endRequest() {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             isPooled = true;
             state.endRequest();
             links.forEach(link -> link.pins.endRequest());

@@ -102,7 +102,7 @@ final class RecordedCalls {
 
     private static void replay(Iterable<Invocation> calls, Statement statement) throws SQLException {
         for (Invocation call : calls) {
-            var unused = call.on(statement);
+            var _ = call.on(statement);
         }
     }
 }

@@ -129,7 +129,7 @@ final class RouteFeed {
             while (stop.getCount() > 0) {
                 long pause = askNodes();
                 firstResult.countDown();
-                var unused = stop.await(ThreadLocalRandom.current().nextLong(pause / 2, pause), TimeUnit.MILLISECONDS);
+                var _ = stop.await(ThreadLocalRandom.current().nextLong(pause / 2, pause), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             LOG.log(System.Logger.Level.WARNING, "Interrupted; no longer following {0}", access);

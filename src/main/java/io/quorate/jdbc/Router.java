@@ -30,18 +30,17 @@ final class Router {
         }
 
         default void await(CountDownLatch change, long nanos) throws InterruptedException {
-            var unused = change.await(nanos, TimeUnit.NANOSECONDS);
+            var _ = change.await(nanos, TimeUnit.NANOSECONDS);
         }
 
         /** Runs an action that does not block after a delay. Returns the means to cancel it. */
         default Runnable schedule(long nanos, Runnable action) {
             CompletableFuture<Boolean> isDue = new CompletableFuture<>();
-            var unused = isDue.completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS)
-                    .thenAccept(due -> {
-                        if (due) {
-                            action.run();
-                        }
-                    });
+            var _ = isDue.completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).thenAccept(due -> {
+                if (due) {
+                    action.run();
+                }
+            });
             return () -> isDue.complete(false);
         }
 

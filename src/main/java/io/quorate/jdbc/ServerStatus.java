@@ -46,7 +46,7 @@ record ServerStatus(IntSupplier flags, IntSupplier warningCount) {
         if (!(method.invoke(target) instanceof Integer)) {
             throw new NoSuchMethodException(name);
         }
-        var unused = method.trySetAccessible();
+        var _ = method.trySetAccessible();
         return () -> {
             try {
                 return (Integer) method.invoke(target);

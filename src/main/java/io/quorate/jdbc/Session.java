@@ -61,7 +61,7 @@ final class Session {
             throws SQLException {
         Session session = new Session(url, router, connector, onClose);
         try {
-            var unused = session.query(
+            var _ = session.query(
                     asExecution(session.properties::readDefaults),
                     /* needsData= */ false,
                     session.newWait().within(loginTimeout, Wait.Limit.LOGIN));
@@ -96,7 +96,7 @@ final class Session {
     }
 
     StatementContext context() {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             return state.context();
         }
     }
@@ -116,7 +116,7 @@ final class Session {
     }
 
     private <T> @Nullable T query(Execution<T> call, boolean needsData, Wait wait) throws SQLException {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             return runner.query(call, needsData, wait);
         } catch (SqlErrors.CannotMove e) {
             abort();
@@ -129,7 +129,7 @@ final class Session {
     }
 
     <T> @Nullable T execute(SqlEffect effect, Execution<T> execution, Wait wait) throws SQLException {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             return runner.execute(effect, execution, wait);
         } catch (SqlErrors.CannotMove e) {
             abort();
@@ -147,7 +147,7 @@ final class Session {
     }
 
     void commit() throws SQLException {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             links.requireOpen();
             transaction.requireNoFailedCommit();
             if (keepsOptions()) {
@@ -167,7 +167,7 @@ final class Session {
 
     /** Does not wait for a server to end a transaction: losing the connection rolls back too. */
     void rollback() throws SQLException {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             links.requireOpen();
             if (keepsOptions()) {
                 return;
@@ -187,7 +187,7 @@ final class Session {
 
     /** Returns the link on which the call succeeded. */
     Optional<Link> applyIfConnected(SessionSettings.Setting call) throws SQLException {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             links.requireOpen();
             Optional<Link> link = transaction.isOpen()
                     ? Optional.ofNullable(transaction.link()).filter(open -> !open.isAborted())
@@ -231,7 +231,7 @@ final class Session {
             Thread.currentThread().interrupt();
             return false;
         }
-        try (Unlock unused = unlock) {
+        try (var _ = unlock) {
             return !links.hasLostState() && query(asExecution(ping), /* needsData= */ false, wait) != null;
         } catch (SQLException e) {
             return false;
@@ -248,7 +248,7 @@ final class Session {
     }
 
     void pinUnwrapped(Link link) {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             link.pins.add(Pin.Cause.UNWRAPPED.pin());
             transaction.beforeNewWork();
         }
@@ -267,7 +267,7 @@ final class Session {
     }
 
     SQLException explain(SQLException error, Kind kind, Link link) {
-        try (Unlock unused = lock()) {
+        try (var _ = lock()) {
             return runner.explain(error, kind, link);
         }
     }
@@ -284,7 +284,7 @@ final class Session {
 
     void close() {
         if (lock.tryLock()) {
-            try (Unlock unused = unlock) {
+            try (var _ = unlock) {
                 links.close();
             }
         }

@@ -136,7 +136,7 @@ final class SessionLinks {
         Link link = router.newStandby();
         standby = link;
         if (link != null) {
-            try (Wait.Guard unused = wait.guard(link)) {
+            try (var _ = wait.guard(link)) {
                 open(link);
             } catch (SQLException e) {
                 // The login after the promotion reports the error, if it remains.
@@ -187,7 +187,7 @@ final class SessionLinks {
                 return old;
             }
             if (!old.isAborted()) {
-                try (Wait.Guard unused = wait.guard(old)) {
+                try (var _ = wait.guard(old)) {
                     state.saveBeforeMove(old);
                 }
                 return null;
@@ -205,7 +205,7 @@ final class SessionLinks {
             return true;
         }
         boolean isReady = false;
-        try (Wait.Guard unused = wait.guard(link)) {
+        try (var _ = wait.guard(link)) {
 
             if (!link.isOpen()) {
                 open(link);
@@ -306,7 +306,7 @@ final class SessionLinks {
         for (ServerKey seed : url.seeds()) {
             Link link = new Link(seed, Link.Role.SEED);
             links.put(link.role, link);
-            try (Wait.Guard unused = wait.guard(link)) {
+            try (var _ = wait.guard(link)) {
                 open(link);
                 // No route ends a call to a seed that hangs.
                 link.connection().setNetworkTimeout(Runnable::run, SEED_TIMEOUT_MILLIS);

@@ -69,7 +69,7 @@ final class SessionProperties {
         usesSchemas = connection.getSchema() != null || (url.isMariaDb() && "def".equals(connection.getCatalog()));
         String catalog = Objects.requireNonNullElse(usesSchemas ? connection.getSchema() : connection.getCatalog(), "");
         defaultCatalogs.add(catalog);
-        var unused = state.setCatalog(catalog);
+        var _ = state.setCatalog(catalog);
     }
 
     /** Frameworks ask this when they begin a transaction. */
@@ -82,7 +82,7 @@ final class SessionProperties {
     }
 
     boolean isReadOnly() throws SQLException {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             links.requireOpen();
             return (settings.contains(SessionValues.READ_ONLY) && !url.isMariaDb())
                     ? Boolean.TRUE.equals(
@@ -98,7 +98,7 @@ final class SessionProperties {
 
     void setAutoCommit(boolean isOn) throws SQLException {
         SessionSettings.Setting setting = link -> link.connection().setAutoCommit(isOn);
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             if (session.mayHaveTransaction()) {
                 Link link = session.execute(
                         SqlEffect.of(isOn ? Kind.AUTOCOMMIT_ON : Kind.AUTOCOMMIT_OFF, Trait.MAY_SEND_NOTHING),
@@ -114,7 +114,7 @@ final class SessionProperties {
 
     /** A reader stays read-only, also if its transaction is still open. */
     void setReadOnly(boolean isOn) throws SQLException {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             links.requireOpen();
             if (url.isMariaDb() && isOn == runner.isReadOnly) {
                 return;
@@ -159,7 +159,7 @@ final class SessionProperties {
     /** @param call {@code setCatalog} or {@code setSchema}. The wrapped driver ignores one of them. */
     void setDatabase(Invocation call) throws SQLException {
         SessionSettings.Setting setting = link -> call.on(link.connection());
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             if (call.name().equals("setSchema") != usesSchemas) {
                 links.requireOpen();
             } else if (!(call.argument(0) instanceof String name)) {
@@ -193,7 +193,7 @@ final class SessionProperties {
 
     /** @param isValid whether no server has to check the value. A pool's reset of a connection must not wait for one. */
     void set(Object key, SessionSettings.Setting setting, boolean isValid) throws SQLException {
-        try (Session.Unlock unused = session.lock()) {
+        try (var _ = session.lock()) {
             remember(key, setting, isValid ? applyOrDefer(setting) : applyToAnyServer(setting));
         }
     }

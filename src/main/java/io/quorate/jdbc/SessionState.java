@@ -93,7 +93,7 @@ final class SessionState {
                 value = SessionValues.read(from, List.of(name)).get(name);
             }
         } catch (SQLException e) {
-            var unused = from.isLostBy(e);
+            var _ = from.isLostBy(e);
         }
         if (value == null) {
             throw SqlErrors.cannotMove("a value that a trigger or a routine may have given to " + name);
@@ -159,7 +159,7 @@ final class SessionState {
             try {
                 saveAndRestoreResults(link, affectsNoRows);
             } catch (SQLException e) {
-                var unused = link.isLostBy(e);
+                var _ = link.isLostBy(e);
             }
         }
         if (isOnlyChange && link.isAborted() && !stale.isEmpty()) {
@@ -237,7 +237,7 @@ final class SessionState {
             }
             link.pins.removeReleasedLocks(link);
         } catch (SQLException e) {
-            var unused = link.isLostBy(e);
+            var _ = link.isLostBy(e);
         }
     }
 
@@ -247,7 +247,7 @@ final class SessionState {
         try {
             results.saveInsertId(link, settings);
         } catch (SQLException e) {
-            var unused = link.isLostBy(e);
+            var _ = link.isLostBy(e);
         }
     }
 

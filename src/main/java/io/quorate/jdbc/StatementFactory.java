@@ -135,7 +135,7 @@ final class StatementFactory {
     /** In the session's own database, the execution can try again and report the error. */
     private void prepareNow(PreparedStatement statement, Link link) throws SQLException {
         try {
-            var unused = statement.getMetaData();
+            var _ = statement.getMetaData();
         } catch (SQLException e) {
             if (link.isLostBy(e) || isInOtherDatabase()) {
                 throw e;

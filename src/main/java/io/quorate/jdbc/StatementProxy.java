@@ -61,7 +61,7 @@ final class StatementProxy extends JdbcProxy {
 
     static Object create(Session session, Connection connection, Invocation creation) throws SQLException {
         StatementProxy proxy = new StatementProxy(session, connection, creation);
-        var unused = session.applyIfConnected(proxy::bind);
+        var _ = session.applyIfConnected(proxy::bind);
         return proxy.as(creation.returnType());
     }
 
@@ -114,7 +114,7 @@ final class StatementProxy extends JdbcProxy {
             if (current != null) {
                 current.cancel();
             }
-            var unused = askServer(call);
+            var _ = askServer(call);
             return;
         }
         pass(call);
@@ -206,7 +206,7 @@ final class StatementProxy extends JdbcProxy {
         @Override
         public void bind(Link link) throws SQLException {
             try {
-                var unused = StatementProxy.this.bind(link);
+                var _ = StatementProxy.this.bind(link);
             } catch (SQLException e) {
                 throw isBatch && session.isMariaDb() && e.getErrorCode() > 0 ? asFailedBatch(e) : e;
             }
@@ -348,12 +348,12 @@ final class StatementProxy extends JdbcProxy {
         Binding current = binding;
         if (current == null || hasMissedCall) {
             if (mayBeInvalid(call)) {
-                var unused = session.query(link -> call.on(bind(link)));
+                var _ = session.query(link -> call.on(bind(link)));
             }
             return;
         }
         try {
-            var unused = call.on(current.statement());
+            var _ = call.on(current.statement());
         } catch (SQLException e) {
             if (isUsageError(e, current.link()) || !current.link().isLostBy(e)) {
                 throw e;
@@ -383,7 +383,7 @@ final class StatementProxy extends JdbcProxy {
         if (current == null || current.link().isAborted()) {
             return null;
         }
-        try (Wait.Guard unused = current.link().sockets.adoptOnThisThread()) {
+        try (var _ = current.link().sockets.adoptOnThisThread()) {
             return call.on(current.statement());
         } catch (SQLException e) {
             if (current.link().isLostBy(e)) {
@@ -428,7 +428,7 @@ final class StatementProxy extends JdbcProxy {
         try {
             old.statement().close();
         } catch (SQLException e) {
-            var unused = old.link().isLostBy(e);
+            var _ = old.link().isLostBy(e);
         } finally {
             endStreaming.run();
             old.link().removeOwner();

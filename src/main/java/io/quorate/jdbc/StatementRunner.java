@@ -80,7 +80,7 @@ final class StatementRunner {
                     ? tryEnter(Kind.NEUTRAL, role, wait)
                     : links.tryEnterBriefly(role, wait);
             if (link != null) {
-                try (Wait.Guard unused = wait.guard(link)) {
+                try (var _ = wait.guard(link)) {
                     return call.run(link);
                 } catch (SQLException e) {
                     throwUnlessHarmless(e, Kind.NEUTRAL, link, /* isSent= */ false);

@@ -74,7 +74,7 @@ final class VendorConnector implements Link.Connector {
             ClassLoader loader = Class.forName(
                             className, false, driver.getClass().getClassLoader())
                     .getClassLoader();
-            return loader == VendorConnector.class.getClassLoader();
+            return VendorConnector.class.getClassLoader().equals(loader);
         } catch (ClassNotFoundException | LinkageError e) {
             return false;
         }
@@ -84,7 +84,7 @@ final class VendorConnector implements Link.Connector {
     public Connection connect(Link link) throws SQLException {
         link.onAbort(link.sockets::close);
         Connection connection;
-        try (Wait.Guard unused = link.sockets.adoptOnThisThread()) {
+        try (var _ = link.sockets.adoptOnThisThread()) {
             connection = driver.connect(url.vendorUrl(link.server), (Properties) properties.clone());
         }
         if (link.sockets.isEmpty()) {

@@ -70,7 +70,7 @@ public final class JmxAgent implements AutoCloseable {
         this.thresholds = thresholds;
         this.operations = operations;
         executor.execute(withFailureLogging(this::registerNode));
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 withFailureLogging(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         subscription = ports.readModel()
                 .subscribe(new NewEventFilter(

@@ -68,7 +68,7 @@ public final class RemoteJmx implements AutoCloseable {
         System.getProperties().putIfAbsent("sun.rmi.registry.registryFilter", "java.lang.String;!*");
 
         ServerSocket socket = new ServerSocket(listener.port(), 0, address) {
-            /** An {@code SSLServerSocket} would keep the certificate that it began with. */
+            /* An {@code SSLServerSocket} would keep the certificate that it began with. */
             @Override
             public Socket accept() throws IOException {
                 Socket plain = super.accept();
@@ -89,7 +89,7 @@ public final class RemoteJmx implements AutoCloseable {
                 RMIConnectorServer.SERIAL_FILTER_PATTERN,
                 ARGUMENT_CLASSES);
         RMIJRMPServerImpl rmi = new RMIJRMPServerImpl(port, clientSocketFactory, serverSocketFactory, environment) {
-            /** A connection keeps the MBean server that is set at its creation, so each gets its own client's roles. */
+            /* A connection keeps the MBean server that is set at its creation, so each gets its own client's roles. */
             @Override
             protected synchronized RMIConnection makeClient(String connectionId, Subject subject) throws IOException {
                 Login login =

@@ -115,26 +115,19 @@ public record Authorizer(FleetLookup fleet) {
 
     /** The server that the change affects, if it affects nothing else. */
     private static Optional<InstanceKey> changedServer(Change change) {
-        if (change instanceof MetadataChange.BeginDowntime begin) {
-            return Optional.of(begin.downtime().key());
-        } else if (change instanceof MetadataChange.EndDowntime end) {
-            return Optional.of(end.key());
-        } else if (change instanceof MetadataChange.BeginMaintenance begin) {
-            return Optional.of(begin.key());
-        } else if (change instanceof MetadataChange.RegisterCandidate register) {
-            return Optional.of(register.key());
-        } else if (change instanceof MetadataChange.WithdrawCandidate withdraw) {
-            return Optional.of(withdraw.key());
-        } else if (change instanceof MetadataChange.SetPermanentRule set) {
-            return Optional.of(set.key());
-        } else if (change instanceof MetadataChange.PutTag put) {
-            return Optional.of(put.key());
-        } else if (change instanceof MetadataChange.DeleteTag delete) {
-            return Optional.of(delete.key());
-        } else if (change instanceof RecoveryChange.SetServerStatus status) {
-            return Optional.of(status.key());
-        }
-        return Optional.empty();
+        return switch (change) {
+            case MetadataChange.BeginDowntime begin ->
+                Optional.of(begin.downtime().key());
+            case MetadataChange.EndDowntime end -> Optional.of(end.key());
+            case MetadataChange.BeginMaintenance begin -> Optional.of(begin.key());
+            case MetadataChange.RegisterCandidate register -> Optional.of(register.key());
+            case MetadataChange.WithdrawCandidate withdraw -> Optional.of(withdraw.key());
+            case MetadataChange.SetPermanentRule set -> Optional.of(set.key());
+            case MetadataChange.PutTag put -> Optional.of(put.key());
+            case MetadataChange.DeleteTag delete -> Optional.of(delete.key());
+            case RecoveryChange.SetServerStatus status -> Optional.of(status.key());
+            default -> Optional.empty();
+        };
     }
 
     private void requireOperator(Requester requester, Job job) {

@@ -33,7 +33,7 @@ class ClusterIdentityIT {
             awaitPrimary(fixture, id, secondPrimary);
 
             List<SandboxServer> otherReplicas = fixture.servers().replicas().stream()
-                    .filter(server -> server != secondPrimary)
+                    .filter(server -> !server.equals(secondPrimary))
                     .toList();
             SandboxServer thirdPrimary = otherReplicas.get(0);
             // A switchover by another tool, without informing the node.

@@ -309,7 +309,7 @@ class ConstraintIT {
             assertThat(fixture.writableServers()).isEmpty();
             assertThat(promotedServer.replication().isRunning()).isFalse();
             fixture.servers().replicas().stream()
-                    .filter(replica -> replica != promotedServer)
+                    .filter(replica -> !replica.equals(promotedServer))
                     .forEach(replica ->
                             assertThat(replica.replication().source()).contains(promotedServer.key()));
         }

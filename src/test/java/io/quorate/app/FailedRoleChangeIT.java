@@ -138,7 +138,7 @@ class FailedRoleChangeIT {
             primary.execute("SET GLOBAL read_only = 0");
             awaitSteadyState(fixture);
             primary.link().orElseThrow().cutBefore("read_only = 1");
-            var unused = CompletableFuture.runAsync(() -> run(cluster, TAKEOVER));
+            var _ = CompletableFuture.runAsync(() -> run(cluster, TAKEOVER));
             cluster.awaitFailingFor(primary, Duration.ofSeconds(2));
             primary.kill();
             primary.start();

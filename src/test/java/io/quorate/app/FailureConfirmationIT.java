@@ -96,7 +96,7 @@ class FailureConfirmationIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             List<SandboxServer> otherReplicas = fixture.servers().replicas().stream()
-                    .filter(replica -> replica != stoppedReplica)
+                    .filter(replica -> !replica.equals(stoppedReplica))
                     .toList();
             RecoveryAssertions assertions = fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMaster")

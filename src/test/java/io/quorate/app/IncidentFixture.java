@@ -54,7 +54,7 @@ final class IncidentFixture implements AutoCloseable {
         settings.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
         settings.putAll(extraSettings);
         this.durability = durability;
-        fixture = new DurabilityFixture(distribution, 2, unused -> settings);
+        fixture = new DurabilityFixture(distribution, 2, _ -> settings);
         client = new InProcessClient(fixture.cluster.operator().uri());
         try {
             if (durability != Durability.ASYNCHRONOUS) {

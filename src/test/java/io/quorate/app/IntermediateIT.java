@@ -52,7 +52,7 @@ class IntermediateIT {
 
     private static List<SandboxServer> replicasExceptIntermediateSource(FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
-                .filter(server -> server != fixture.server("middle"))
+                .filter(server -> !server.equals(fixture.server("middle")))
                 .toList();
     }
 
@@ -156,7 +156,7 @@ class IntermediateIT {
             RecoveryRecord.Result result = assertSucceeded(fixture, recovery, "DeadIntermediateMaster");
             SandboxServer successor = fixture.server(result.successor().orElseThrow());
             SandboxServer otherReplica =
-                    successor == fixture.server("low1") ? fixture.server("low2") : fixture.server("low1");
+                    successor.equals(fixture.server("low1")) ? fixture.server("low2") : fixture.server("low1");
             assertThat(successor.replication().source())
                     .contains(fixture.primary().key());
             assertThat(otherReplica.replication().source()).contains(successor.key());

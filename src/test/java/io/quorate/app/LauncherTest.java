@@ -136,7 +136,7 @@ class LauncherTest {
         }
         write(isPackagedInstall ? "lib/build-id" : "target/lib/library.jar", "test\n");
         write(isPackagedInstall ? "lib/quorate.jar" : "target/quorate.jar", "");
-        write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
+        write("jdk/release", "JAVA_VERSION=\"25.0.1\"\n");
         write("jdk/bin/java", FAKE_JAVA_SCRIPT);
         write("path/nproc", "#!/bin/sh\n" + nprocScript + "\n");
     }

@@ -72,7 +72,7 @@ class NoGtidIT {
             awaitPseudoGtidEntries(fixture, primary);
             SandboxServer preferredReplica = Stream.of("replica1", "replica2")
                     .map(fixture::server)
-                    .filter(server -> server != primary)
+                    .filter(server -> !server.equals(primary))
                     .findFirst()
                     .orElseThrow();
             fixture.operator().setPromotionRule(preferredReplica.key(), PromotionRule.PREFER.apiName());

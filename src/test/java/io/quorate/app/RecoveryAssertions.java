@@ -60,7 +60,7 @@ final class RecoveryAssertions {
         long sentinelRow = SENTINEL_ROW_IDS.incrementAndGet();
         promotedServer.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + sentinelRow + ")");
         for (SandboxServer replica : replicas) {
-            if (replica != promotedServer) {
+            if (!replica.equals(promotedServer)) {
                 await(replica + " has the new primary's row")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(

@@ -121,7 +121,7 @@ class RepeatedFailureIT {
 
     private static List<SandboxServer> otherReplicas(SandboxServer promotedServer, FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
-                .filter(server -> server != promotedServer)
+                .filter(server -> !server.equals(promotedServer))
                 .toList();
     }
 

@@ -259,7 +259,7 @@ class RollingRestartIT {
         assertThat(writable).hasSize(1);
         SandboxServer primary = writable.get(0);
         for (SandboxServer server : servers.servers()) {
-            if (server != primary) {
+            if (!server.equals(primary)) {
                 SandboxTopology.awaitCaughtUp(server, primary, Duration.ofMinutes(1));
             }
             assertThat(writer.rowsMissingOn(server)).as(server.toString()).isEmpty();

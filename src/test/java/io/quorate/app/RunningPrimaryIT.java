@@ -196,7 +196,7 @@ class RunningPrimaryIT {
                     .contains(fixture.primary().key());
             coPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
             for (SandboxServer replica : replicas) {
-                if (replica != coPrimary) {
+                if (!replica.equals(coPrimary)) {
                     assertThat(replica.replication().source()).contains(coPrimary.key());
                     FailoverFixture.awaitThat(replica + " has the new primary's row")
                             .until(() -> ServerInspector.of(replica).hasRow(2_000_000_000));

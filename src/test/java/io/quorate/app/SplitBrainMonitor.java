@@ -44,7 +44,7 @@ final class SplitBrainMonitor implements AutoCloseable {
     private record WritableSpan(SandboxServer server, long from, long to) {
 
         boolean overlaps(WritableSpan other) {
-            return server != other.server && from < other.to && other.from < to;
+            return !server.equals(other.server) && from < other.to && other.from < to;
         }
 
         @Override

@@ -106,7 +106,7 @@ class StalledServerIT {
                     Statement holder = connection.createStatement()) {
                 holder.execute("FLUSH TABLES WITH READ LOCK");
                 awaitThread(disk, stuck, "user = 'system user' AND state LIKE 'Waiting for %lock'");
-                var unused = CompletableFuture.runAsync(
+                var _ = CompletableFuture.runAsync(
                         () -> stuck.execute("STOP REPLICA"), task -> new Thread(task).start());
                 awaitThread(disk, stuck, "info = 'STOP REPLICA'");
                 // The healthy replica must have every commit that the stuck one has acknowledged.

@@ -114,7 +114,7 @@ final class ThreeServerFixture implements AutoCloseable {
     }
 
     SandboxServer otherReplica(SandboxServer replica) {
-        return replica == replica1 ? replica2 : replica1;
+        return replica.equals(replica1) ? replica2 : replica1;
     }
 
     JsonNode readiness(SandboxServer primary) {

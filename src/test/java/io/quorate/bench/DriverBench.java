@@ -100,7 +100,7 @@ public final class DriverBench {
         switch (mode) {
             case "takeovers" -> {
                 // Keeps the driver connected after the load has ended.
-                try (HikariDataSource unused = pool(url, 1)) {
+                try (var _ = pool(url, 1)) {
                     cluster.takeOver(
                             ProxiedLoad.pooled(url, CLIENTS),
                             "no error, no lost or duplicated row, longest pause under 300 ms",

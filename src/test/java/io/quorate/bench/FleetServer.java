@@ -99,7 +99,7 @@ public final class FleetServer {
         ScheduledExecutorService refreshScheduler = Executors.newSingleThreadScheduledExecutor();
         if (refreshesPerSecond > 0) {
             int[] nextCluster = {0};
-            var unused = refreshScheduler.scheduleAtFixedRate(
+            var _ = refreshScheduler.scheduleAtFixedRate(
                     () -> {
                         int cluster = nextCluster[0]++ % clusters;
                         publish(readModel, cluster(cluster));

@@ -13,6 +13,7 @@ final class Report {
         System.out.println();
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency
     static void line(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

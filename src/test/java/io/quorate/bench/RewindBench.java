@@ -127,7 +127,7 @@ public final class RewindBench {
                     "INSERT INTO app.archive SELECT id + " + 1_000 * i + ", REPEAT('x', 1000) FROM app.accounts");
         }
         servers.stream()
-                .filter(server -> server != primary)
+                .filter(server -> !server.equals(primary))
                 .forEach(server -> SandboxTopology.awaitCaughtUp(server, primary, RETURN_TIMEOUT));
     }
 
@@ -153,7 +153,7 @@ public final class RewindBench {
         load.isBusy = false;
         Waiting.until(
                 "a successor accepts writes",
-                () -> servers.stream().anyMatch(server -> server != victim && !server.reportsReadOnly()));
+                () -> servers.stream().anyMatch(server -> !server.equals(victim) && !server.reportsReadOnly()));
         nodes.awaitRecoveries();
         long earlierExports = exportCount();
 
@@ -215,7 +215,7 @@ public final class RewindBench {
         SandboxServer primary = primary();
         Map<SandboxServer, List<String>> checksums = new HashMap<>();
         for (SandboxServer server : servers) {
-            if (server != primary) {
+            if (!server.equals(primary)) {
                 SandboxTopology.awaitCaughtUp(server, primary, RETURN_TIMEOUT);
             }
             checksums.put(

@@ -38,7 +38,7 @@ class EveryCommandIT {
     @TempDir
     private Path folder;
 
-    private enum Obstacle {
+    enum Obstacle {
         NONE,
         MAINTENANCE,
         MISSING_PRIVILEGES,

@@ -15,12 +15,11 @@ class ExportTransactionsTest {
     @ParameterizedTest
     @CsvSource({"2,0", "3,1"})
     void succeedsOnlyIfThePagesHoldEveryErrantTransaction(int total, int exitCode) {
-        String page = """
-                {"total": %d, "next": %s, "items": [{"gtid": "u:5", "statements": ["DO 1"], "trouble": null}]}""";
         RecordedTerminal terminal = RecordedTerminal.nonInteractive();
         try (ScriptedNode node = new ScriptedNode()
                 .script(request -> Reply.json(
-                        page.formatted(total, request.uri().contains("cursor") ? "null" : "\"/api/v2/x?cursor=1\"")))) {
+                        """
+                {"total": %d, "next": %s, "items": [{"gtid": "u:5", "statements": ["DO 1"], "trouble": null}]}""".formatted(total, request.uri().contains("cursor") ? "null" : "\"/api/v2/x?cursor=1\"")))) {
 
             int actual =
                     terminal.run(Map.of("QUORATE_API", node.address()), List.of("export-transactions", "db1:3306"));

@@ -30,7 +30,7 @@ class QuorateClientTest {
     private static final Duration SHORT_RETRY_PERIOD = Duration.ofMillis(300);
     private static final String DB2_KEY = "{\"Hostname\":\"db2\",\"Port\":3306}";
 
-    private record ClientFactory(String name, Function<ClientSettings, QuorateClient> open) {
+    record ClientFactory(String name, Function<ClientSettings, QuorateClient> open) {
         @Override
         public String toString() {
             return name;

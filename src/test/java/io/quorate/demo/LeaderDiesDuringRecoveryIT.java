@@ -174,7 +174,7 @@ class LeaderDiesDuringRecoveryIT {
                 .orElseThrow();
         newPrimary.execute("INSERT INTO shop.orders VALUES (1)");
         for (SandboxServer replica : servers.replicas()) {
-            if (replica != newPrimary) {
+            if (!replica.equals(newPrimary)) {
                 SandboxTopology.awaitCaughtUp(replica, newPrimary, TIMEOUT);
                 assertThat(replica.queryOne("SELECT COUNT(*) FROM shop.orders")).contains("1");
             }

@@ -3,13 +3,11 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +19,6 @@ import java.util.TreeMap;
 /** Validates responses against a node's OpenAPI document. Undocumented fields are errors. */
 public final class OpenApiValidator {
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String BASE_PATH = "/api/v2";
 
     private final JsonNode document;
@@ -107,19 +104,12 @@ public final class OpenApiValidator {
     private Schema compile(JsonNode schema) {
         ObjectNode schemaWithComponents = schema.deepCopy();
         schemaWithComponents.set("components", document.path("components"));
-        return registry.getSchema(schemaWithComponents);
+        return registry.getSchema(schemaWithComponents.toString());
     }
 
     private List<String> errors(JsonNode schema, String body) {
-        List<String> errors = new ArrayList<>();
-        try {
-            compiledSchemas
-                    .computeIfAbsent(schema, this::compile)
-                    .validate(MAPPER.readTree(body))
-                    .forEach(error -> errors.add(error.getInstanceLocation() + " " + error.getMessage()));
-        } catch (IOException e) {
-            throw new UncheckedIOException("the response body is not JSON: " + body, e);
-        }
-        return errors;
+        return compiledSchemas.computeIfAbsent(schema, this::compile).validate(body, InputFormat.JSON).stream()
+                .map(error -> error.getInstanceLocation() + " " + error.getMessage())
+                .toList();
     }
 }

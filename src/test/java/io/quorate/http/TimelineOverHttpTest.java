@@ -158,7 +158,7 @@ class TimelineOverHttpTest {
                 .forEach(request -> {
                     assertThat(send(request).status()).as(request).isLessThan(300);
                     AuditRecord record = node.log.state().audits().records().stream()
-                            .max(Comparator.comparing(AuditRecord::id))
+                            .max(Comparator.comparingLong(AuditRecord::id))
                             .orElseThrow();
                     node.log.propose(new AuditChange.RecordAudits(List.of(new AuditChange.Entry(
                             record.at(), record.type(), record.key(), record.requestedBy(), "x", record.arguments()))));

@@ -327,7 +327,7 @@ final class FakeConnection {
             case "createStatement", "prepareStatement" -> {
                 String sql = arguments.length == 0 ? "" : (String) arguments[0];
                 if (!sql.isEmpty()) {
-                    var unused = roundTrip("ping");
+                    var _ = roundTrip("ping");
                 }
                 return implement(PreparedStatement.class, new FakeStatement(sql)::handle);
             }
@@ -344,7 +344,7 @@ final class FakeConnection {
                 return this;
             }
             case "setSavepoint" -> {
-                var unused = roundTrip("SAVEPOINT");
+                var _ = roundTrip("SAVEPOINT");
                 return implement(Savepoint.class, (method, none) -> null);
             }
             case "close" -> {
@@ -361,7 +361,7 @@ final class FakeConnection {
         if (name.matches("commit|rollback") && arguments.length == 0 && isAutoCommitInDriver && !isClosed) {
             throw new ServerError("Can't end a transaction when autocommit=true", "08003", 0);
         }
-        var unused = roundTrip(
+        var _ = roundTrip(
                 switch (name) {
                     case "commit" -> "COMMIT";
                     case "rollback" -> arguments.length == 0 ? "ROLLBACK" : "ROLLBACK TO";
@@ -398,7 +398,7 @@ final class FakeConnection {
         private @Nullable Object handle(String name, Object[] arguments) throws SQLException {
             switch (name) {
                 case "execute" -> {
-                    var unused = roundTrip(sql(arguments));
+                    var _ = roundTrip(sql(arguments));
                     return false;
                 }
                 case "executeQuery" -> {
@@ -408,7 +408,7 @@ final class FakeConnection {
                     List<String> statements = List.copyOf(batch);
                     batch.clear();
                     for (String sql : statements) {
-                        var unused = roundTrip(sql);
+                        var _ = roundTrip(sql);
                     }
                     return new int[statements.size()];
                 }

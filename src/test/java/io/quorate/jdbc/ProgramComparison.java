@@ -150,7 +150,7 @@ final class ProgramComparison {
         } catch (SQLException e) {
             if (step.name().contains(";")) {
                 // MariaDB Connector/J still expects more results, and would hang when it next prepares a statement.
-                var unused = run.connection.isValid(0);
+                var _ = run.connection.isValid(0);
             }
             return describe(e);
         }

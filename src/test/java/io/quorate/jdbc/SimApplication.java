@@ -47,7 +47,7 @@ final class SimApplication {
         String state = program.remove().get();
         NO_ERROR.require(world.hasFaults || state.equals(SimClient.OK), name + " got " + state);
         if (client.isClosed()) {
-            var unused = client.close();
+            var _ = client.close();
             client = new SimClient(world, name);
             program.clear();
             program.add(() -> client.open(options));
@@ -143,7 +143,7 @@ final class SimApplication {
         if (!client.wasOpened()) {
             RECOVERS.require(client.open(options).equals(SimClient.OK), name + " cannot connect");
         }
-        var unused = attemptWork();
+        var _ = attemptWork();
         RECOVERS.require(attemptWork() || client.isClosed(), name + " does not work");
         RECOVERS.require(
                 !client.isClosed() || leavesState || client.hasLostStatus, name + " was closed without a reason");
@@ -162,6 +162,6 @@ final class SimApplication {
     }
 
     void close() {
-        var unused = client.close();
+        var _ = client.close();
     }
 }

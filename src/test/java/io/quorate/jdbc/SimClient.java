@@ -160,7 +160,7 @@ final class SimClient {
                     world.spend(1);
                 }
             }
-            Object unused = rows > 1 ? insert.executeBatch() : insert.execute();
+            var _ = rows > 1 ? insert.executeBatch() : insert.execute();
             acknowledge(first, writes.size() - 1);
         });
     }
@@ -230,7 +230,7 @@ final class SimClient {
         return call("stream", Role.DATA, () -> {
             Statement created = connection().createStatement();
             created.setFetchSize(1);
-            var unused = created.executeQuery(FakeConnection.SELECT);
+            var _ = created.executeQuery(FakeConnection.SELECT);
             stream = created;
         });
     }
@@ -383,7 +383,7 @@ final class SimClient {
     }
 
     private void execute(String sql) throws SQLException {
-        var unused = statement().execute(sql);
+        var _ = statement().execute(sql);
     }
 
     private int newWrite() {

@@ -100,7 +100,7 @@ final class SimWorld implements Router.Clock {
 
     @Override
     public void await(CountDownLatch change, long nanos) {
-        var unused = waitUntil(() -> change.getCount() == 0, (nanos + MILLISECOND - 1) / MILLISECOND);
+        var _ = waitUntil(() -> change.getCount() == 0, (nanos + MILLISECOND - 1) / MILLISECOND);
     }
 
     @Override

@@ -62,8 +62,7 @@ public final class MutatedCode {
                 .toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter compilerOutput = new StringWriter();
-        List<String> options =
-                List.of("-proc:none", "-nowarn", "-parameters", "--release", "17", "-classpath", classPath());
+        List<String> options = List.of("-proc:none", "-nowarn", "-parameters", "-classpath", classPath());
         try (InMemoryFileManager output = new InMemoryFileManager(compiler.getStandardFileManager(null, null, null))) {
             if (!compiler.getTask(compilerOutput, output, null, options, null, files)
                     .call()) {

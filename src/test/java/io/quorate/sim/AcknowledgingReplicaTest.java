@@ -53,7 +53,7 @@ class AcknowledgingReplicaTest {
                                     sim.network().addClient("tester").write(sim.server("db1"))));
             sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             RecoveryRecord failover = sim.awaitRecovery();
 
             assertThat(failover.successor()).contains(sim.key("db2"));

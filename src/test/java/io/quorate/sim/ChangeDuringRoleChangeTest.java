@@ -146,7 +146,7 @@ class ChangeDuringRoleChangeTest {
             Write write = script.commit("db1");
             sim.sleep(Duration.ofMillis(20));
             sim.faults().kill("db1");
-            var unused = sim.recover("db1", Optional.of("db2"));
+            var _ = sim.recover("db1", Optional.of("db2"));
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(30)))
                     .isTrue();
@@ -163,7 +163,7 @@ class ChangeDuringRoleChangeTest {
             RecommendedConfiguration.applyTo(sim);
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
             script.start();
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             sim.server("db1").startReplication(ReplicationThreads.BOTH);
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
@@ -189,7 +189,7 @@ class ChangeDuringRoleChangeTest {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2");
             script.start();
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             sim.server("db1").startReplication(ReplicationThreads.BOTH);
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
@@ -271,7 +271,7 @@ class ChangeDuringRoleChangeTest {
                 script.crashLeader();
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofMinutes(1));
 
             ReplicationChannel channel = sim.server("db3").instance().channel().orElseThrow();
@@ -344,7 +344,7 @@ class ChangeDuringRoleChangeTest {
                 sim.faults().startReplica("db3");
             });
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             script.awaitCluster("db2", "db3");
         });
@@ -411,7 +411,7 @@ class ChangeDuringRoleChangeTest {
                     .beforeStatement(
                             on("db2", Kind.STOP_REPLICATION), () -> sim.faults().startReplica("db2"));
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
                     .isTrue();

@@ -138,8 +138,10 @@ final class ClaimChecks implements SimRaft.Listener {
         return start;
     }
 
-    /** It may be waiting for the primary, whose failure only a reconnect can confirm. */
-    /** The reconnect may have begun during an outage that ended just before the takeover. */
+    /**
+     * The takeover may be waiting for the primary, whose failure only a reconnect can confirm. The reconnect may have
+     * begun during an outage that ended just before the takeover.
+     */
     private boolean isTakeoverOfImpairedPrimary(RecoveryRecord recovery) {
         return recovery.isPlanned()
                 && simulation

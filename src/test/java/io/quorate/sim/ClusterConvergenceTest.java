@@ -95,7 +95,7 @@ class ClusterConvergenceTest {
             sim.addCluster("db1", "db2", "db3");
             script.start();
             if (isPlanned) {
-                var unused = sim.takeOver("db1", Optional.of("db2"));
+                var _ = sim.takeOver("db1", Optional.of("db2"));
             } else {
                 sim.faults().kill("db1");
             }
@@ -231,7 +231,7 @@ class ClusterConvergenceTest {
             });
             sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(5), values -> false);
 
-            var unused = sim.forceFailover("db1", Optional.empty());
+            var _ = sim.forceFailover("db1", Optional.empty());
             assertThat(sim.awaitRecovery().successor()).isEmpty();
 
             script.awaitCluster("db1", "db2");
@@ -257,7 +257,7 @@ class ClusterConvergenceTest {
                                 sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
                             }));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             script.awaitCluster("db2", "db1");
             sim.faults().endOutage("db2");
@@ -495,7 +495,7 @@ class ClusterConvergenceTest {
                 sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES);
                 sim.faults().restart("db1", /* isWritable= */ true, 0);
                 sim.nodeNames().forEach(node -> sim.network().cut(node, "db1"));
-                var unused = sim.network().addClient("late").write(sim.server("db1"));
+                var _ = sim.network().addClient("late").write(sim.server("db1"));
             });
             sim.faults()
                     .beforeStatement(

@@ -61,7 +61,7 @@ class CompoundFaultTest {
                             () -> sim.faults().crashLeader(SECOND));
             crashLeaderAfter(sim, RecoveryChange.ReplaceRecovery.class, 1);
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             sim.awaitRecovery();
             assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server("db1"));
@@ -364,7 +364,7 @@ class CompoundFaultTest {
                         .runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", /* isWritable= */ true, 0));
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.settle();
@@ -389,7 +389,7 @@ class CompoundFaultTest {
                 sim.faults().endOutage("db2");
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             assertThat(sim.server("db1").isWritable()).isFalse();

@@ -156,7 +156,7 @@ class CopyTest {
                     }
                 });
 
-                var unused = beginAdding(sim);
+                var _ = beginAdding(sim);
                 sim.sleep(Duration.ofSeconds(15));
                 sim.faults().cancelPendingFaults();
 
@@ -176,7 +176,7 @@ class CopyTest {
     void aCopyIsAttachedToTheSuccessorOfItsSource(Flavor flavor) {
         Simulation.run(sim -> {
             startWithEmptyServer(sim, flavor);
-            var unused = beginAdding(sim);
+            var _ = beginAdding(sim);
             awaitCopying(sim, "db4");
 
             sim.faults().kill("db1");
@@ -192,7 +192,7 @@ class CopyTest {
         Simulation.run(sim -> {
             start(sim, flavor);
             sim.setPromotionRule("db3", PromotionRule.PREFER);
-            var unused = beginRebuild(sim, ERASE);
+            var _ = beginRebuild(sim, ERASE);
             awaitCopying(sim, "db3");
 
             sim.faults().kill("db1");
@@ -210,7 +210,7 @@ class CopyTest {
             sim.sleep(Duration.ofSeconds(20));
             sim.network().cut("db1", "db2");
             sim.sleep(Duration.ofSeconds(1));
-            var unused = beginRebuild(sim, ERASE);
+            var _ = beginRebuild(sim, ERASE);
             awaitCopying(sim, "db3");
 
             sim.faults().kill("db1");
@@ -265,7 +265,7 @@ class CopyTest {
     private static void assertNotErasedAfter(Consumer<Simulation> operator) {
         Simulation.run(sim -> {
             start(sim, Flavor.MARIADB);
-            var unused = beginRebuild(sim, ERASE);
+            var _ = beginRebuild(sim, ERASE);
             awaitCopying(sim, "db3");
             sim.faults().crashLeader(Duration.ofSeconds(10));
             operator.accept(sim);
@@ -299,7 +299,7 @@ class CopyTest {
             start(sim, Flavor.MARIADB);
             sim.server("db3").stopReplication(ReplicationThreads.BOTH);
             sim.sleep(Duration.ofSeconds(1));
-            var unused = sim.awaitLeader()
+            var _ = sim.awaitLeader()
                     .controlPlane()
                     .operations()
                     .run(new OperationRequest(
@@ -392,7 +392,7 @@ class CopyTest {
     void aCopyIsNotAttachedToAPrimaryThatWasReplacedAndHasReturned(Flavor flavor) {
         Simulation.run(sim -> {
             startWithEmptyServer(sim, flavor);
-            var unused = beginAdding(sim);
+            var _ = beginAdding(sim);
             sim.await("the copy", () -> phase(sim, "db4").isPresent());
             sim.sleep(Duration.ofMillis(200));
             // The donor gets none of the successor's transactions, so the old primary could serve the copy.
@@ -421,7 +421,7 @@ class CopyTest {
             sim.sleep(Duration.ofSeconds(5));
             sim.server("db2").stopReplication(ReplicationThreads.BOTH);
             sim.sleep(Duration.ofSeconds(1));
-            var unused = begin(sim, new Rebuild(sim.key("db2"), sim.key("db1"), ERASE));
+            var _ = begin(sim, new Rebuild(sim.key("db2"), sim.key("db1"), ERASE));
             sim.await("the restart", () -> phase(sim, "db2").equals(Optional.of(Phase.RESTARTING)));
 
             sim.faults().kill("db1");
@@ -499,7 +499,7 @@ class CopyTest {
                                 StatementOutcome.FAIL);
             }
 
-            var unused = beginAdding(sim);
+            var _ = beginAdding(sim);
             sim.await("the start of the copy", sim.server("db4")::isReadOnly);
 
             assertThat(sim.waitUntil(sim.server("db4")::isWritable, LONGER_THAN_ANY_RETRY))

@@ -65,7 +65,7 @@ class CutBinaryLogTest {
             sim.server("db1").setDurable(syncsEveryCommit);
             script.commit("db1");
             sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
-            var unused = sim.network().addClient("waiting").write(sim.server("db1"));
+            var _ = sim.network().addClient("waiting").write(sim.server("db1"));
             sim.sleep(SEVERAL_PROBES);
             sim.faults().endOutage("db1");
             sim.sleep(SEVERAL_PROBES);

@@ -237,7 +237,7 @@ class DriverRoutesTest {
             Random random = new Random(seed * 7919);
             Driver driver = start(sim, Optional.of(Duration.ofMillis(20)));
             if (random.nextBoolean()) {
-                var unused = sim.takeOver("db1", Optional.of("db2"));
+                var _ = sim.takeOver("db1", Optional.of("db2"));
             } else {
                 sim.faults().kill("db1");
             }

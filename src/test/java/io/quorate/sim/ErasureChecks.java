@@ -173,7 +173,7 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
                 SimBinlogEvents.readExport(file)
                         .forEach(transaction -> transaction.writeId().ifPresent(writes::add));
             }
-            return writes;
+            return Set.copyOf(writes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

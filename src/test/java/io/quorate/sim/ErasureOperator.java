@@ -49,7 +49,7 @@ final class ErasureOperator {
         this.sim = sim;
         this.permissions = new ErasurePermissions(sim);
         this.checks = new ErasureChecks(sim, permissions, exportDirectory);
-        var unused = new DiscardChecks(sim);
+        var _ = new DiscardChecks(sim);
         sim.configure(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, exportDirectory.toString());
     }
 
@@ -136,7 +136,7 @@ final class ErasureOperator {
                 .operations()
                 .run(new OperationRequest(operation, "operator", /* isDryRun= */ false, planId))
                 .toCompletableFuture();
-        var unused = report.thenRun(() -> endedAt.complete(sim.clock().nanoTime()));
+        var _ = report.thenRun(() -> endedAt.complete(sim.clock().nanoTime()));
         sim.waitUntil(() -> report.isDone() || leader.tasks().isCrashed(), PATIENCE);
         if (leader.tasks().isCrashed()) {
             endedAt.complete(sim.clock().nanoTime());

@@ -93,7 +93,7 @@ class FailedRoleChangeTest {
 
     private static void runAndFail(Simulation sim, RoleChange change) {
         Optional<String> target = Optional.of("db2");
-        var unused = change == RoleChange.TAKEOVER ? sim.takeOver("db1", target) : sim.forceFailover("db1", target);
+        var _ = change == RoleChange.TAKEOVER ? sim.takeOver("db1", target) : sim.forceFailover("db1", target);
         sim.awaitRecovery();
         assertThat(sim.recoveries())
                 .filteredOn(recovery -> recovery.kind().replacesPrimary())
@@ -415,7 +415,7 @@ class FailedRoleChangeTest {
                 }
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertWholeCluster(sim, Setup.RECOVERS_READ_ONLY_PRIMARY, "db2");
             assertThat(sim.recoveries()).hasSize(3);

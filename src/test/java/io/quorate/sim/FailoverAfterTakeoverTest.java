@@ -77,7 +77,7 @@ class FailoverAfterTakeoverTest {
                                 }
                             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             sim.await(
                     "the failover",
@@ -114,7 +114,7 @@ class FailoverAfterTakeoverTest {
                                     && statement.kind() == Statement.Kind.START_REPLICATION,
                             () -> sim.faults().kill("db1"));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(40));
 
             assertThat(LosslessChecks.recordOf(sim, sim.key("db2")).servers()).doesNotContain(sim.key("db1"));
@@ -140,7 +140,7 @@ class FailoverAfterTakeoverTest {
                     .beforeStatement(
                             statement -> sim.server("db2").isWritable(),
                             () -> List.of("db2", "db3").forEach(sim.faults()::kill));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(20));
             assertThat(sim.servers()).noneMatch(SimServer::isWritable);
 
@@ -168,7 +168,7 @@ class FailoverAfterTakeoverTest {
                             statement -> sim.server("db2").isWritable() && statement.kind() == step,
                             () -> sim.faults().beginOutage("db2", Faults.Outage.HANG));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(30));
 
             assertThat(sim.recoveries())
@@ -192,7 +192,7 @@ class FailoverAfterTakeoverTest {
                             statement -> statement.server() == sim.server("db1")
                                     && statement.kind() == Statement.Kind.START_REPLICATION,
                             () -> sim.faults().beginOutage("db1", Faults.Outage.POWER_OFF));
-            var unused = sim.takeOver("db1", Optional.of("db4"));
+            var _ = sim.takeOver("db1", Optional.of("db4"));
             RecoveryRecord takeover = sim.awaitRecovery();
             sim.sleep(Duration.ofMinutes(2));
 

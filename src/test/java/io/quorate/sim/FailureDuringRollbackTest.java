@@ -25,7 +25,7 @@ class FailureDuringRollbackTest {
                     .beforeStatement(
                             on("db1", Kind.SET_READ_ONLY), () -> sim.faults().beginOutage("db1", outage));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(20));
 
             assertThat(sim.server("db2").isWritable()).isTrue();

@@ -390,7 +390,7 @@ class InterferenceTest {
             });
             sim.faults().beginOutage("db1", Faults.Outage.CUT_FROM_NODES);
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(Duration.ofSeconds(5));

@@ -183,7 +183,7 @@ class InterruptedRoleChangeTest {
                                     }
                                     isCutOff.set(true);
                                 });
-                var unused = sim.takeOver("db1", Optional.of("db2"));
+                var _ = sim.takeOver("db1", Optional.of("db2"));
                 sim.await("the fault", isCutOff::get);
                 assertCommitsResume(sim, checks);
 
@@ -204,7 +204,7 @@ class InterruptedRoleChangeTest {
         Simulation.run(1, sim -> {
             LosslessChecks checks = start(sim, flavor, "db2", "db3");
             for (String[] roles : new String[][] {{"db1", "db2"}, {"db2", "db1"}}) {
-                var unused = sim.takeOver(roles[0], Optional.of(roles[1]));
+                var _ = sim.takeOver(roles[0], Optional.of(roles[1]));
                 sim.await("the takeover", () -> sim.server(roles[1]).isWritable());
                 sim.sleep(SEVERAL_PROBES);
             }
@@ -244,7 +244,7 @@ class InterruptedRoleChangeTest {
                                     isLost.set(true);
                                 });
 
-                var unused = sim.takeOver("db1", Optional.of(target));
+                var _ = sim.takeOver("db1", Optional.of(target));
 
                 sim.await("the fault", isLost::get);
                 assertCommitsResume(sim, checks);

@@ -169,7 +169,7 @@ class InterruptedUndoTest {
 
     /** Starts a takeover by db2, and returns the recovery that ends it. */
     private static RecoveryRecord takeOver(Simulation sim) {
-        var unused = sim.takeOver("db1", Optional.of("db2"));
+        var _ = sim.takeOver("db1", Optional.of("db2"));
         return sim.awaitRecovery();
     }
 
@@ -200,7 +200,7 @@ class InterruptedUndoTest {
                             }));
             sim.faults().beginOutage("db1", Outage.CUT_FROM_NODES);
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
             assertThat(sim.recoveries())
@@ -230,7 +230,7 @@ class InterruptedUndoTest {
                             RoleChangeScript.on("db3", Kind.STOP_REPLICATION),
                             () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             assertThat(sim.recoveries()).hasSize(2);

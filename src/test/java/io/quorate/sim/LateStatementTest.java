@@ -31,7 +31,7 @@ class LateStatementTest {
 
     private static final Duration DELAY = Duration.ofSeconds(8);
 
-    private enum Fault {
+    enum Fault {
         LOST_REPLY,
         DELAYED,
         DELAYED_AND_LEADER_DIES
@@ -91,7 +91,7 @@ class LateStatementTest {
             if (isFailover) {
                 sim.faults().kill("db1");
             } else {
-                var unused = sim.takeOver("db1", Optional.of("db2"));
+                var _ = sim.takeOver("db1", Optional.of("db2"));
             }
             sim.sleep(Duration.ofSeconds(10));
 

@@ -41,7 +41,7 @@ class LeftoverCandidatesTest {
             sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), script::crashLeader);
             sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.awaitRecovery();
 
             script.awaitCluster("db1", "db2", "db3");
@@ -232,7 +232,7 @@ class LeftoverCandidatesTest {
             sim.addCluster("db1", "db2", "db3");
             script.start();
             sim.faults().onStatement(on("db3", Kind.CHANGE_SOURCE), StatementOutcome.LOSE_REQUEST);
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.await(
                     "the publication",
                     () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db1")));
@@ -348,7 +348,7 @@ class LeftoverCandidatesTest {
                 .beforeStatement(
                         on("db2", Kind.MAKE_WRITABLE),
                         () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
-        var unused = sim.forceFailover("db1", Optional.of("db2"));
+        var _ = sim.forceFailover("db1", Optional.of("db2"));
         sim.await("db2 to be writable", sim.server("db2")::isWritable);
         Write write = script.commit("db2");
         sim.faults().beginOutage("db2", Outage.ISOLATE);
@@ -398,7 +398,7 @@ class LeftoverCandidatesTest {
                 sim.faults().kill("db2");
                 script.crashLeader();
             });
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             assertThat(sim.server("db1").isReadOnly()).isTrue();
 
@@ -425,7 +425,7 @@ class LeftoverCandidatesTest {
                                     .runAfter(
                                             Duration.ofNanos(1),
                                             () -> sim.faults().beginOutage("db2", Outage.ISOLATE)));
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             assertThat(sim.server("db2").source()).isEmpty();
             if (hasNewOne) {
@@ -521,7 +521,7 @@ class LeftoverCandidatesTest {
                     .beforeStatement(
                             on("db1", Kind.MAKE_WRITABLE),
                             () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.await(
                     "the rollback",
                     () -> sim.leader().isEmpty() && sim.server("db1").isWritable());
@@ -597,7 +597,7 @@ class LeftoverCandidatesTest {
             sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
             script.start();
             script.commit("db1");
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(3));
             sim.faults().kill("db1");
             sim.sleep(Duration.ofMillis(500));
@@ -623,13 +623,13 @@ class LeftoverCandidatesTest {
             script.commit("db1");
             sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
                 script.restart("db1", /* isWritable= */ true, lostCommits);
-                var unused = sim.network().addClient("late").write(sim.server("db1"));
+                var _ = sim.network().addClient("late").write(sim.server("db1"));
                 sim.faults().runAfter(Duration.ofMillis(1), () -> script.restart("db2", /* isWritable= */ false, 0));
             });
 
             sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(300), values -> true);
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(SEVERAL_PROBES);
@@ -651,7 +651,7 @@ class LeftoverCandidatesTest {
             script.commit("db1");
             sim.faults().kill("db3");
             sim.sleep(SEVERAL_PROBES);
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.sleep(Duration.ofSeconds(3));
             sim.faults().kill("db1");
             sim.sleep(Duration.ofMillis(500));
@@ -679,7 +679,7 @@ class LeftoverCandidatesTest {
                 sim.faults().beginOutage("db2", Outage.HANG);
                 script.crashLeader();
             });
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.await(
                     "the fence", () -> sim.state().recoveries().serverStatuses().isFenced(sim.key("db2")));
             sim.faults().endOutage("db2");
@@ -704,7 +704,7 @@ class LeftoverCandidatesTest {
                 sim.server("db1").disableSemiSyncSource();
                 script.crashLeader();
             });
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
             sim.await("the leader's death", () -> sim.leader().isEmpty());
 
             AtomicBoolean hadSemiSync = new AtomicBoolean();

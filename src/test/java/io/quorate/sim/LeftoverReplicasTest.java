@@ -440,7 +440,7 @@ class LeftoverReplicasTest {
             assertThat(sim.cluster("db1").member(sim.key("db3")).orElseThrow().isLastCheckValid())
                     .isFalse();
 
-            var unused = sim.forceFailover("db1", Optional.empty());
+            var _ = sim.forceFailover("db1", Optional.empty());
             sim.faults().kill("db1");
 
             SimServer successor =

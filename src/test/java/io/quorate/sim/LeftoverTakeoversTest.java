@@ -61,7 +61,7 @@ class LeftoverTakeoversTest {
                                 () -> sim.faults().suspendLease(Duration.ofSeconds(1)));
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
                     .isTrue();
@@ -117,7 +117,7 @@ class LeftoverTakeoversTest {
                     .beforeStatement(
                             on("db2", Kind.MAKE_WRITABLE),
                             () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await("db2 to be writable", sim.server("db2")::isWritable);
             Write write = script.commit("db2");
             sim.await("the row on db3", () -> sim.server("db3").hasRowOf(write));
@@ -144,7 +144,7 @@ class LeftoverTakeoversTest {
         sim.faults()
                 .beforeStatement(
                         on("db1", Kind.START_REPLICATION), () -> sim.faults().kill("db1"));
-        var unused = sim.takeOver("db1", Optional.of("db2"));
+        var _ = sim.takeOver("db1", Optional.of("db2"));
         sim.awaitRecovery();
     }
 
@@ -162,7 +162,7 @@ class LeftoverTakeoversTest {
                 sim.faults().beginOutage("db2", Outage.POWER_OFF);
                 sim.faults().runAfter(Duration.ofMillis(5), script::crashLeader);
             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofMinutes(1));
 
             sim.faults().restart("db2", /* isWritable= */ false, 0);
@@ -275,7 +275,7 @@ class LeftoverTakeoversTest {
                             on("db2", Kind.MAKE_WRITABLE),
                             () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
             script.loseServerAt("db1", Kind.STOP_REPLICATION);
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(SEVERAL_PROBES);
 
             sim.faults().endOutage("db1");
@@ -296,7 +296,7 @@ class LeftoverTakeoversTest {
                     .beforeStatement(
                             on("db2", Kind.MAKE_WRITABLE),
                             () -> sim.faults().runAfter(Duration.ofNanos(1), script::crashLeader));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await("db2 to be writable", sim.server("db2")::isWritable);
             Write write = script.commit("db2");
             sim.faults().stopReplica("db3");
@@ -393,7 +393,7 @@ class LeftoverTakeoversTest {
                 sim.faults().runAfter(Duration.ofMillis(5), script::crashLeader);
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             sim.sleep(Duration.ofMinutes(3));
             assertThat(sim.server("db4").source()).isPresent().isNotEqualTo(Optional.of(sim.key("db2")));
@@ -409,7 +409,7 @@ class LeftoverTakeoversTest {
             sim.hooks().set(HookPoint.PRE_GRACEFUL_TAKEOVER, Duration.ofSeconds(3), values -> true);
             sim.servers().forEach(server -> server.setConnectRetry(Duration.ofSeconds(1)));
             script.start();
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofMillis(500));
 
             script.restart("db1", /* isWritable= */ true, 0);
@@ -453,7 +453,7 @@ class LeftoverTakeoversTest {
                 sim.server("db1").disableSemiSyncSource();
                 script.crashLeader();
             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await(
                     "the outage",
                     () -> sim.leader().isEmpty() && sim.server("db1").isReadOnly());

@@ -554,7 +554,7 @@ class LosslessFailoverTest {
             LosslessChecks checks = startAcrossDataCenters(sim, List.of("db2"), List.of("db3", "db4"));
             sim.faults().atStep(step, () -> sim.faults().crashLeader(Duration.ofSeconds(5)));
 
-            var unused = sim.takeOver("db1", Optional.of("db3"));
+            var _ = sim.takeOver("db1", Optional.of("db3"));
             sim.sleep(Duration.ofSeconds(40));
 
             boolean isSwitched = sim.server("db3").isWritable();

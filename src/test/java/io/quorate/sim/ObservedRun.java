@@ -40,7 +40,7 @@ final class ObservedRun {
             for (OutagePeriod period : real.faults().outages(server)) {
                 SimServer target =
                         server == period.primary ? firstPrimary : server == firstPrimary ? period.primary : server;
-                List<OutagePeriod> ofTarget = replayed.computeIfAbsent(target, unused -> new ArrayList<>());
+                List<OutagePeriod> ofTarget = replayed.computeIfAbsent(target, _ -> new ArrayList<>());
                 if (ofTarget.stream().anyMatch(other -> hidesRestart(period, other) || hidesRestart(other, period))) {
                     return false;
                 }

@@ -123,7 +123,7 @@ final class OutageChecks {
 
     private void run(Operation operation) {
         // An operation is refused while a recovery runs, and the operator would repeat it.
-        var unused = sim.waitUntil(() -> cluster.checked().runningRecoveries().isEmpty(), REMEDY_TIME);
+        var _ = sim.waitUntil(() -> cluster.checked().runningRecoveries().isEmpty(), REMEDY_TIME);
         sim.await(sim.awaitLeader()
                 .controlPlane()
                 .operations()

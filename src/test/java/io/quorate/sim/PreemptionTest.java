@@ -109,7 +109,7 @@ class PreemptionTest {
         Duration limit = limit(flavor, durability, outage);
         Simulation.run(sim -> {
             start(sim, flavor, durability);
-            var unused = takeOverWithSlowHook(sim, point);
+            var _ = takeOverWithSlowHook(sim, point);
 
             sim.faults().beginOutage("db1", outage);
 
@@ -155,7 +155,7 @@ class PreemptionTest {
         Simulation.run(sim -> {
             start(sim);
             sim.commit(new RecoveryChange.SetRecoveriesDisabled(true));
-            var unused = takeOverWithSlowHook(sim, HookPoint.PRE_GRACEFUL_TAKEOVER);
+            var _ = takeOverWithSlowHook(sim, HookPoint.PRE_GRACEFUL_TAKEOVER);
 
             sim.faults().kill("db1");
             sim.sleep(Duration.ofSeconds(2));
@@ -171,7 +171,7 @@ class PreemptionTest {
     void aForcedFailoverPreemptsATakeover() {
         Simulation.run(sim -> {
             start(sim);
-            var unused = takeOverWithSlowHook(sim, HookPoint.PRE_GRACEFUL_TAKEOVER);
+            var _ = takeOverWithSlowHook(sim, HookPoint.PRE_GRACEFUL_TAKEOVER);
 
             var forced = sim.forceFailover("db1", Optional.of("db3"));
 
@@ -190,7 +190,7 @@ class PreemptionTest {
                 sim.faults().beginOutage("db2", Outage.HANG);
                 sim.faults().runAfter(Duration.ofMillis(500), () -> sim.faults().endOutage("db2"));
             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await("the write outage", () -> !sim.server("db1").isWritable());
 
             assertThat(sim.await(sim.forceFailover("db1", Optional.empty())))
@@ -212,7 +212,7 @@ class PreemptionTest {
     })
     void thePrimaryFailsAtEveryStepOfATakeover(Flavor flavor, String durability, Outage outage) {
         failAtEveryStep(flavor, durability, outage, sim -> {
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
         });
     }
 
@@ -350,7 +350,7 @@ class PreemptionTest {
                     sim.faults().crashLeader(Duration.ofSeconds(1));
                 });
 
-                var unused = sim.awaitLeader()
+                var _ = sim.awaitLeader()
                         .controlPlane()
                         .supervisors()
                         .recover(sim.key("db1"), Optional.of(sim.key("db4")), /* skipsHooks= */ true);

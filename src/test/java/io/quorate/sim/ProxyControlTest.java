@@ -37,7 +37,7 @@ class ProxyControlTest {
 
     private static final Duration TWO_CHECKS = Duration.ofMillis(2100);
 
-    private enum LeaderFault {
+    enum LeaderFault {
         CRASH(faults -> faults.crashLeader(Duration.ofSeconds(1))),
         PAUSE(faults -> faults.pauseLeader(Duration.ofSeconds(8))),
         ISOLATION(faults -> faults.isolateLeader(Duration.ofSeconds(8)));
@@ -434,7 +434,7 @@ class ProxyControlTest {
     }
 
     private static void takeOver(Simulation sim) {
-        var unused = sim.takeOver("db1", Optional.of("db2"));
+        var _ = sim.takeOver("db1", Optional.of("db2"));
     }
 
     /** Each run has its own seed, and the fault one step later, until the incident ends before the fault. */

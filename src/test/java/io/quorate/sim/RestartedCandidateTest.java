@@ -119,7 +119,7 @@ class RestartedCandidateTest {
             start(sim, /* isManaged= */ false);
             restartCandidate(sim, /* isWritable= */ true, 0);
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
                     .isFalse();

@@ -19,7 +19,7 @@ class ReusedFormerPrimaryTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             // Two writable servers are intended here.
             sim.servers().forEach(server -> sim.checkedCluster(server).markTampered(server));

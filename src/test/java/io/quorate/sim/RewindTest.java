@@ -48,7 +48,7 @@ class RewindTest {
 
     private static final Duration LONGER_THAN_ANY_RETRY = Duration.ofSeconds(70);
 
-    private enum Interruption {
+    enum Interruption {
         LEADER_CRASH,
         SERVER_CRASH,
         LOSE_REPLY,
@@ -289,7 +289,7 @@ class RewindTest {
         });
     }
 
-    private enum Ending {
+    enum Ending {
         KEEPS_RUNNING,
         KILLED,
         SHUT_DOWN
@@ -365,7 +365,7 @@ class RewindTest {
         return LosslessEnd.wereUnacknowledged(returned, errant, successor().instance());
     }
 
-    private enum Sequel {
+    enum Sequel {
         ENABLED_AGAIN,
         ENABLED_AGAIN_AND_RESTARTED_AFTER_THE_FENCE,
         LOG_ROTATED

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Scripted cases: a given cluster, a given fault and the expected outcome. */
 class ScriptedFailoverTest {
 
-    private enum LeaderFault {
+    enum LeaderFault {
         CRASH(faults -> faults.crashLeader(Duration.ofSeconds(1))),
         TRANSFER(Faults::transferLeadership);
 
@@ -75,7 +75,7 @@ class ScriptedFailoverTest {
     @EnumSource(LeaderFault.class)
     void aTakeoverSurvivesTheLossOfTheLeaderAtEveryStep(LeaderFault fault) {
         runWithFaultAtEveryStep(fault, sim -> {
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
         });
     }
 

@@ -138,7 +138,7 @@ public final class SimJobs {
                 .start(admin(), request, Optional.empty())
                 .toCompletableFuture();
         sim.clock().waitFor(reply, REPLY_TIMEOUT);
-        var unused = reply.exceptionally(failure -> {
+        var _ = reply.exceptionally(failure -> {
             sim.traceOperator("the job is refused: " + failure.getMessage());
             return null;
         });

@@ -106,7 +106,7 @@ class SimTasksTest {
 
     @Test
     void reportsAnExceptionInAForkedTaskWhoseResultIsNeverRead() {
-        var unused = node.fork(() -> Integer.parseInt("x"));
+        var _ = node.fork(() -> Integer.parseInt("x"));
 
         assertViolates(Invariant.NO_EXCEPTION, () -> driver.sleep(SECOND));
     }

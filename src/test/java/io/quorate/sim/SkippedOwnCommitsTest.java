@@ -43,7 +43,7 @@ class SkippedOwnCommitsTest {
                             RoleChangeScript.on("db2", Kind.STOP_REPLICATION)
                                     .and(statement -> sim.server("db2").isWritable()),
                             StatementOutcome.LOSE_REQUEST);
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
             sim.faults().restart("db2", /* isWritable= */ false, 1);

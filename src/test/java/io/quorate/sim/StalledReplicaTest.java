@@ -110,7 +110,7 @@ class StalledReplicaTest {
 
             sim.faults().beginOutage("db1", Outage.ISOLATE);
             if (isForced) {
-                var unused = sim.forceFailover("db1", Optional.empty());
+                var _ = sim.forceFailover("db1", Optional.empty());
             }
 
             RecoveryRecord failover = sim.awaitRecovery();

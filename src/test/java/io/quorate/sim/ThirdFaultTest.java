@@ -75,7 +75,7 @@ class ThirdFaultTest {
                 }
             });
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).isNotEqualTo(Optional.of(sim.key("db2")));
             sim.await("db1 to be writable", sim.server("db1")::isWritable);
@@ -99,7 +99,7 @@ class ThirdFaultTest {
                 }
             });
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertLosslessCommit(sim, "db2");
             assertThat(sim.recoveries()).hasSize(3);
@@ -119,7 +119,7 @@ class ThirdFaultTest {
                                     .and(statement -> sim.recoveries().size() == 2),
                             () -> sim.faults().beginOutage("db2", Outage.ISOLATE));
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.faults().endOutage("db2");
@@ -227,7 +227,7 @@ class ThirdFaultTest {
                             on("db2", Kind.MAKE_WRITABLE),
                             () -> assertThat(sim.server("db1").isReadOnly()).isTrue());
 
-            var unused = sim.forceFailover("db1", Optional.of("db2"));
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
 
             assertLosslessCommit(sim, "db2");
         });
@@ -342,7 +342,7 @@ class ThirdFaultTest {
                             on("db1", Kind.START_REPLICATION),
                             () -> sim.faults().beginOutage("db4", Outage.CUT_FROM_NODES));
 
-            var unused = sim.takeOver("db1", Optional.of("db4"));
+            var _ = sim.takeOver("db1", Optional.of("db4"));
 
             sim.await("db4 to be writable", sim.server("db4")::isWritable);
             script.commit("db4");
@@ -373,7 +373,7 @@ class ThirdFaultTest {
             if (lastStatement == Kind.RESET_REPLICATION) {
                 sim.faults().onStatement(on("db2", lastStatement), StatementOutcome.LOSE_REQUEST);
             }
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.sleep(Duration.ofMinutes(1));
             assertThat(sim.server("db2").isReadOnly()).isFalse();
 
@@ -429,7 +429,7 @@ class ThirdFaultTest {
                     .beforeStatement(
                             on("db2", Kind.RESET_REPLICATION),
                             () -> sim.faults().beginOutage("db2", Outage.POWER_OFF));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             sim.faults().restart("db2", /* isWritable= */ false, 0);
             sim.await(

@@ -186,7 +186,7 @@ class UnattendedRecoveryTest {
             script.commit("db1");
             sim.sleep(SEVERAL_PROBES);
             CopyOptions erase = new CopyOptions(true, false, 0, Optional.empty(), false);
-            var unused = sim.awaitLeader()
+            var _ = sim.awaitLeader()
                     .controlPlane()
                     .operations()
                     .run(OperationRequest.of(new Rebuild(sim.key("db3"), sim.key("db1"), erase), "test"));
@@ -293,7 +293,7 @@ class UnattendedRecoveryTest {
                     Simulation sim = script.sim();
                     script.commit("db1");
                     sim.network().cut("db1", "db2");
-                    var unused = sim.network().addClient("waiting").write(sim.server("db1"));
+                    var _ = sim.network().addClient("waiting").write(sim.server("db1"));
                     sim.sleep(Duration.ofMillis(10));
                     sim.faults().kill("db1");
                     sim.network().heal("db1", "db2");

@@ -44,7 +44,7 @@ class UnfinishedTakeoverTest {
                             statement -> sim.server("db2").isWritable(),
                             () -> sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
 
             for (String replica : List.of("db1", "db3")) {
@@ -75,7 +75,7 @@ class UnfinishedTakeoverTest {
                     sim.faults().crashLeader(Duration.ofSeconds(5));
                 }
             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             Write write = sim.network().addClient("tester").write(sim.server("db2"));
 
@@ -110,7 +110,7 @@ class UnfinishedTakeoverTest {
                                     sim.faults().crashLeader(Duration.ofSeconds(5));
                                 }
                             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             RecoveryRecord takeover = sim.awaitRecovery();
             assertThat(takeover.successor()).contains(sim.key("db2"));
 
@@ -139,7 +139,7 @@ class UnfinishedTakeoverTest {
                             statement -> sim.server("db2").isWritable(),
                             () -> sim.faults().beginOutage("db2", Outage.CUT_FROM_NODES));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.awaitRecovery();
             sim.sleep(Duration.ofSeconds(20));
 
@@ -175,7 +175,7 @@ class UnfinishedTakeoverTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.SET_READ_ONLY,
                             () -> sim.faults().pauseLeader(Duration.ofSeconds(5)));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await(
                     "the rollback",
                     () -> sim.recoveries().size() == 2
@@ -225,7 +225,7 @@ class UnfinishedTakeoverTest {
                             statement -> statement.server() == sim.server("db2")
                                     && statement.server().isWritable(),
                             StatementOutcome.LOSE_REPLY);
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await("the switch", sim.server("db2")::isWritable);
             sim.sleep(Duration.ofSeconds(1));
 
@@ -334,7 +334,7 @@ class UnfinishedTakeoverTest {
                             RoleChangeScript.on("db1", Statement.Kind.STOP_REPLICATION),
                             () -> sim.faults().kill("db1"));
 
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             sim.await("the reset", () -> sim.server("db2").source().isEmpty());
             script.restart("db2", /* isWritable= */ false, 0);
             sim.faults().restart("db1", /* isWritable= */ true, 0);
@@ -354,7 +354,7 @@ class UnfinishedTakeoverTest {
                     .beforeStatement(
                             RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE),
                             () -> sim.faults().kill("db1"));
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             assertThat(sim.awaitRecovery().result().orElseThrow().lostReplicas())
                     .containsExactly(sim.key("db1"));
             sim.sleep(Duration.ofSeconds(11));
@@ -377,7 +377,7 @@ class UnfinishedTakeoverTest {
                 sim.faults().beginOutage("db2", Outage.HANG);
                 script.restart("db1", /* isWritable= */ false, lostTransactions);
             });
-            var unused = sim.takeOver("db1", Optional.of("db2"));
+            var _ = sim.takeOver("db1", Optional.of("db2"));
             assertThat(sim.awaitRecovery().successor()).isEmpty();
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             sim.faults().endOutage("db2");

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * A JSON-over-HTTP client for key-value stores. Calls block for a few seconds at most.
  *
- * <p>Uses {@link HttpURLConnection}: etcd ends error responses with HTTP trailers, which JDK 17's {@code HttpClient}
+ * <p>Uses {@link HttpURLConnection}: etcd ends error responses with HTTP trailers, which the JDK's {@code HttpClient}
  * cannot parse, so an expired token would look like a network failure.
  */
 public final class HttpStoreClient {

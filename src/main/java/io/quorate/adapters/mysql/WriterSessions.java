@@ -80,7 +80,7 @@ public final class WriterSessions {
             if (!session.mark() && claim.kind() != WriteClaim.Kind.FENCE) {
                 throw session.refusal("other sessions hold all its named locks quorate.writer.*; end those sessions");
             }
-            var unused = sweep(key, session);
+            var _ = sweep(key, session);
             requireClaim(claim, session);
             if (admission.epoch != leaderEpoch.get().orElse(NO_EPOCH)) {
                 throw session.refusal("the leadership has just changed");
@@ -159,7 +159,7 @@ public final class WriterSessions {
     }
 
     private ServerState stateOf(InstanceKey key) {
-        return servers.computeIfAbsent(key, unused -> new ServerState());
+        return servers.computeIfAbsent(key, _ -> new ServerState());
     }
 
     /** A sweep holds until the epoch ends or another session is abandoned. */

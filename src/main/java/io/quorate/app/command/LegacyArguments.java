@@ -31,7 +31,7 @@ public final class LegacyArguments {
         for (int index = 0; index < args.size(); index++) {
             String arg = args.get(index);
             if (arg.equals("http") && index > 0) {
-                return serverArgs;
+                return List.copyOf(serverArgs);
             }
             String flag = arg.replaceFirst("^--?", "");
             String name = flag.replaceFirst("=.*", "");

@@ -51,7 +51,7 @@ final class NodeProcess {
         Thread hook = new Thread(() -> process.shutDown(cleanUp), "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
         Optional.ofNullable(SHUTDOWN_HOOK.getAndSet(hook)).ifPresent(Runtime.getRuntime()::removeShutdownHook);
-        var unused = node.failure().thenAccept(process::scheduleHalt);
+        var _ = node.failure().thenAccept(process::scheduleHalt);
         node.whenStarted(JvmSizing::follow);
         node.whenListening(ServiceStatus::reportStarted);
         Signals.on("TERM", process::requestStop);
@@ -92,7 +92,7 @@ final class NodeProcess {
     }
 
     private void scheduleHalt(String reason) {
-        var unused = PeriodicTask.newDaemonScheduler("shutdown-timeout")
+        var _ = PeriodicTask.newDaemonScheduler("shutdown-timeout")
                 .schedule(() -> halt(reason), SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

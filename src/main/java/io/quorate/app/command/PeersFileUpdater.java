@@ -29,7 +29,7 @@ final class PeersFileUpdater implements Runnable {
 
     static void start(Node node, Path folder) {
         PeersFileUpdater updater = new PeersFileUpdater(node, new PeersFile(folder));
-        var unused = PeriodicTask.newDaemonScheduler("peers-file")
+        var _ = PeriodicTask.newDaemonScheduler("peers-file")
                 .scheduleWithFixedDelay(updater, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

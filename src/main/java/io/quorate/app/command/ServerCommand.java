@@ -67,7 +67,7 @@ public final class ServerCommand implements Callable<Integer> {
         // Without a handler, SIGHUP would end the process. A reload that is requested during the start waits for the
         // node.
         Signals.on("HUP", () -> {
-            var unused = firstNode.thenAccept(Node::reload);
+            var _ = firstNode.thenAccept(Node::reload);
         });
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withCommandLineFlags);

@@ -56,7 +56,7 @@ public final class AbandonedStoreCheck {
         if (!configuredStoreHasData.get()) {
             findings.addAll(unreadableDatabaseWarnings);
             findings.add(newStoreFinding(configuredStore, otherStores, isNewStoreAllowed));
-            return findings;
+            return List.copyOf(findings);
         }
         if (!otherStores.isEmpty()) {
             findings.add(finding(
@@ -67,7 +67,7 @@ public final class AbandonedStoreCheck {
         if (isNewStoreAllowed) {
             findings.add(finding(Severity.WARNING, "StartWithNewStore is no longer needed; remove it"));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static Finding newStoreFinding(StoreLocation configuredStore, String otherStores, boolean isAllowed) {

@@ -116,8 +116,7 @@ public final class DataFileLogProvider implements LogProvider {
     @Override
     public void onProbingStarted(ServerQueries servers) {
         restoreService.complete(new Restore(log(), servers::probe, primaryKeyPrefix, clock));
-        var unused =
-                executor.scheduleWithFixedDelay(this::restoreOrBackUp, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = executor.scheduleWithFixedDelay(this::restoreOrBackUp, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -71,8 +71,7 @@ public final class Joiner implements Runnable {
             return Optional.empty();
         }
         Joiner joiner = new Joiner(configuration, nodeCluster, mode);
-        var unused =
-                joiner.scheduler.scheduleWithFixedDelay(joiner, 0, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = joiner.scheduler.scheduleWithFixedDelay(joiner, 0, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return Optional.of(joiner);
     }
 

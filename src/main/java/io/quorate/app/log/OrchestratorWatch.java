@@ -59,7 +59,7 @@ final class OrchestratorWatch {
 
     /** Completes after the first check. */
     CompletionStage<Void> start() {
-        var unused = executor.scheduleWithFixedDelay(this::check, 0, 1, TimeUnit.SECONDS);
+        var _ = executor.scheduleWithFixedDelay(this::check, 0, 1, TimeUnit.SECONDS);
         return firstCheckDone;
     }
 

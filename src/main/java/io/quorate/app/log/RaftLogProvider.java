@@ -62,7 +62,7 @@ public final class RaftLogProvider implements LogProvider {
     @Override
     public void open(ActorContext<?> guardian) {
         guardian.spawn(log.behavior(), RaftNode.NAME);
-        var unused = log.failed().thenAccept(failed::complete);
+        var _ = log.failed().thenAccept(failed::complete);
         if (!outageTimeout.isZero()) {
             ActorSystem system = Adapter.toClassic(guardian.getSystem());
             guardian.spawn(
@@ -84,7 +84,7 @@ public final class RaftLogProvider implements LogProvider {
 
         @Override
         public void transferLeadership() {
-            var unused = RaftLogProvider.this.transferLeadership();
+            var _ = RaftLogProvider.this.transferLeadership();
         }
 
         @Override

@@ -29,7 +29,7 @@ final class FindingsSetup {
     static Ports start(ActorSystem<?> system, LiveConfiguration liveConfiguration, Ports ports) {
         LiveFindings findings = new LiveFindings(ports, liveConfiguration.derive(FindingsSetup::settings));
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("findings");
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> refresh(findings), REPORT_INTERVAL_SECONDS, REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
         system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
         return ports.withFindings(findings);

@@ -8,7 +8,6 @@ import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.LogLevel;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.SyslogAppender;
-import io.quorate.app.settings.DispatcherSettingsMapper;
 import io.quorate.app.settings.Features;
 import io.quorate.app.settings.JournalSettingsMapper;
 import io.quorate.app.settings.RaftSettingsMapper;
@@ -62,12 +61,11 @@ public final class Node implements AutoCloseable {
         }
         Runnable stopSyslog = configuration.get(ProcessKeys.ENABLE_SYSLOG) ? SyslogAppender.install() : () -> {};
         Config config = JournalSettingsMapper.config(configuration)
-                .withFallback(DispatcherSettingsMapper.config(configuration))
                 .withFallback(remotingConfig(configuration))
                 .withFallback(ConfigFactory.load());
         ActorSystem<NodeGuardian.Command> system = ActorSystem.create(
                 NodeGuardian.create(liveConfiguration, mode, lifecycle), AkkaSettings.SYSTEM, config);
-        var unused = system.getWhenTerminated().thenRun(stopSyslog);
+        var _ = system.getWhenTerminated().thenRun(stopSyslog);
         return new Node(system, lifecycle);
     }
 
@@ -95,12 +93,12 @@ public final class Node implements AutoCloseable {
 
     /** Runs the action once the log is open and probing has started; never if the start fails. */
     public void whenStarted(Consumer<ReadModel> action) {
-        var unused = lifecycle.readModel().thenAccept(action);
+        var _ = lifecycle.readModel().thenAccept(action);
     }
 
     /** Runs the action once the node answers requests; never if the start fails. */
     public void whenListening(Runnable action) {
-        var unused = lifecycle.localMember().thenRun(action);
+        var _ = lifecycle.localMember().thenRun(action);
     }
 
     /**
@@ -112,7 +110,7 @@ public final class Node implements AutoCloseable {
 
     /** Reloads the configuration on the calling thread. If the node is still starting, the reload runs afterwards. */
     public void reload() {
-        CompletableFuture<Void> unused = lifecycle.liveConfigReloader().thenAccept(LiveConfigReloader::onSignal);
+        CompletableFuture<Void> _ = lifecycle.liveConfigReloader().thenAccept(LiveConfigReloader::onSignal);
     }
 
     /**
@@ -120,7 +118,7 @@ public final class Node implements AutoCloseable {
      * failure is logged, and the node keeps running.
      */
     public void grabElection() {
-        var unused = lifecycle
+        var _ = lifecycle
                 .localMember()
                 .thenAccept(
                         localMember -> localMember.map(LocalMember::nodeCluster).ifPresent(this::grabElection));
@@ -131,7 +129,7 @@ public final class Node implements AutoCloseable {
             system.log().warn("-grab-election has no effect with Raft; use \"quorate raft transfer\"");
             return;
         }
-        var unused = nodeCluster
+        var _ = nodeCluster
                 .transferLeadership(Optional.of(nodeCluster.status().self()))
                 .whenComplete((leader, failure) -> {
                     if (failure != null) {

@@ -89,7 +89,7 @@ final class NodeHealth implements HealthMonitor.Host {
         HealthMonitor startedMonitor = new HealthMonitor(this, nodeCluster, reports, checks);
         monitor = startedMonitor;
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("health");
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> runLogged(startedMonitor::tick),
                 0,
                 HealthMonitor.TICK_INTERVAL.toMillis(),
@@ -100,7 +100,7 @@ final class NodeHealth implements HealthMonitor.Host {
     private HealthCheck startCertificateCheck(ActorSystem<?> system, InstantSource clock) {
         CertificateCheck check = new CertificateCheck();
         ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("certificates");
-        var unused = executor.scheduleWithFixedDelay(
+        var _ = executor.scheduleWithFixedDelay(
                 () -> runLogged(() -> check.refresh(configuration.current(), WallTime.of(clock.instant()))),
                 0,
                 CERTIFICATE_INTERVAL_SECONDS,

@@ -38,6 +38,7 @@ public final class Signals {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the default of Object.equals
     private static InvocationHandler invocationHandler(Runnable action) {
         return (proxy, method, arguments) -> switch (method.getName()) {
             case "handle" -> {

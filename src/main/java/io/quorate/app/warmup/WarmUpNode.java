@@ -66,8 +66,6 @@ final class WarmUpNode implements AutoCloseable {
                 thread-pool-executor.keep-alive-time = 1s
               }
             }
-            # Virtual threads have no names, so their log events could not be suppressed.
-            quorate.procedures.virtual-threads = off
             """;
 
     private final String name = "warm-up-" + UUID.randomUUID();

@@ -64,7 +64,7 @@ public final class ThreadTasks implements Tasks {
     public <T> CompletableFuture<T> forkInterruptibly(Supplier<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         FutureTask<?> task = new FutureTask<>(() -> result.completeAsync(work, Runnable::run));
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             if (result.isCancelled()) {
                 task.cancel(/* mayInterruptIfRunning= */ true);
             }
@@ -75,7 +75,7 @@ public final class ThreadTasks implements Tasks {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        var unused = startTimer(delay, task);
+        var _ = startTimer(delay, task);
     }
 
     /** A dropped task wakes no thread. */

@@ -17,7 +17,8 @@ public final class PassphrasePrompt {
     private PassphrasePrompt() {}
 
     /** The passphrase, asked for if it was not entered before; empty if there is no terminal. */
-    @SuppressWarnings("SystemConsoleNull") // newer JDKs read standard input instead, and return null at its end
+    @SuppressWarnings(
+            "SystemConsoleNull") // a console without a terminal reads standard input, and returns null at its end
     public static Optional<char[]> ask(Path keyFile) {
         Console console = System.console();
         if (console != null) {

@@ -77,7 +77,7 @@ public final class Top {
     public void run(Style style, Duration interval) throws IOException {
         Poller poller = new Poller(firstSnapshot, source::read, interval);
         ScheduledExecutorService pollExecutor = Executors.newSingleThreadScheduledExecutor();
-        var unused = pollExecutor.scheduleWithFixedDelay(
+        var _ = pollExecutor.scheduleWithFixedDelay(
                 poller::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
         try (Display display = new Display()) {
             runEventLoop(display, new FrameLayout(style, isUnicode, navigation), poller);

@@ -13,7 +13,7 @@ final class ScalaFutures {
     static <T> Future<T> of(CompletionStage<? extends T> stage) {
         Promise<T> promise = Promise.apply();
         // The promise already receives the outcome, so the returned stage is not needed.
-        var unused = stage.whenComplete((value, failure) -> {
+        var _ = stage.whenComplete((value, failure) -> {
             if (failure == null) {
                 promise.success(value);
             } else {

@@ -44,7 +44,7 @@ final class HistoryTrimmer {
             return;
         }
         bytesSinceCheck.set(0);
-        var unused = CompletableFuture.runAsync(() -> trim(quota.get().historyBytes()))
+        var _ = CompletableFuture.runAsync(() -> trim(quota.get().historyBytes()))
                 .whenComplete((done, failure) -> {
                     isChecking.set(false);
                     if (failure != null) {

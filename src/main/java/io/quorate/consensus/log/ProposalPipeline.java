@@ -90,7 +90,7 @@ public final class ProposalPipeline {
         ReplicatedState state = log.state();
         for (int format = Formats.CURRENT; format > state.format(); format--) {
             if (log.supports(format)) {
-                var unused = committer.commit(
+                var _ = committer.commit(
                         ValidatedChange.of(new HousekeepingChange.ActivateFormat(format), state), Optional.empty());
                 return;
             }

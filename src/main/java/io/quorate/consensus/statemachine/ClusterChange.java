@@ -218,9 +218,7 @@ public sealed interface ClusterChange extends Change {
                 }
                 Optional<String> alias = edit.alias();
                 if (alias.isPresent()
-                        && !namesByAlias
-                                .computeIfAbsent(alias.get(), unused -> name)
-                                .equals(name)) {
+                        && !namesByAlias.computeIfAbsent(alias.get(), _ -> name).equals(name)) {
                     return Transition.refused(state, "the alias '" + alias.get() + "' belongs to another cluster");
                 }
                 for (Change part : edit.parts(name)) {

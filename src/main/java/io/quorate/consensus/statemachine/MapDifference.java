@@ -67,6 +67,7 @@ public final class MapDifference {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static boolean isSameObject(Object first, Object second) {
         return first == second;
     }

@@ -140,7 +140,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
         }
 
         void start() {
-            var unused = thread.scheduleWithFixedDelay(
+            var _ = thread.scheduleWithFixedDelay(
                     () -> logFailure(this::tick), 0, TICK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
 
@@ -232,7 +232,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
                 });
             }
             for (Delivery delivery : engine.nextDeliveries(stored, now())) {
-                var unused = workers.computeIfAbsent(
+                var _ = workers.computeIfAbsent(
                                 delivery.receiver().name(),
                                 name -> new ReceiverWorker(delivery.receiver(), appliedSettings, host.clock()))
                         .send(delivery.notifications())

@@ -59,7 +59,7 @@ final class DurabilityFindings {
                     "Set the cluster's durability to unmanaged."));
         }
         if (cluster == null) {
-            return findings;
+            return List.copyOf(findings);
         }
         for (Member replica : cluster.acknowledging()) {
             replica.instance()
@@ -84,7 +84,7 @@ final class DurabilityFindings {
                             + " has a semi-sync client that Quorate does not monitor, which may hold the only copy of a commit",
                     Actions.showServer("Discover that client, or disable semi-sync on it.")));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Reported only if the policy could avoid it. */

@@ -105,7 +105,7 @@ public record ConfiguredFilters(
         hostPortPatterns.forEach((key, patterns) -> unmatchedEntries.addAll(
                 UnmatchedFilterEntry.ofHosts(key, patterns, fleet.serverKeys(), InstanceKey::toString)));
         fleet.clusters().forEach(cluster -> unmatchedEntries.addAll(unmatchedPolicyEntries(cluster)));
-        return unmatchedEntries;
+        return List.copyOf(unmatchedEntries);
     }
 
     /** The entries of the cluster filters that match no known cluster; empty if no cluster is known yet. */

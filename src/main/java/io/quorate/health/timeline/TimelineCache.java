@@ -53,6 +53,7 @@ public final class TimelineCache {
     }
 
     /** The inputs are immutable, and a change replaces the object. */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean areSameObjects(List<Object> first, List<Object> second) {
         return IntStream.range(0, first.size()).allMatch(i -> first.get(i) == second.get(i));
     }

@@ -57,12 +57,10 @@ final class KeyListing {
         // The timeout also releases the permit of a client that disconnected before the response began.
         Queue<Map.Entry<String, KeyValues.Entry>> unsentEntries = new ConcurrentLinkedQueue<>(listedEntries);
         CompletableFuture<Done> streamEnded = new CompletableFuture<>();
-        var unused = streamEnded
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .whenComplete((done, failure) -> {
-                    unsentEntries.clear();
-                    streamPermits.release();
-                });
+        var _ = streamEnded.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).whenComplete((done, failure) -> {
+            unsentEntries.clear();
+            streamPermits.release();
+        });
         Source<ByteString, ?> body = Source.range(1, listedEntries.size())
                 .map(position -> render(unsentEntries.remove()))
                 .intersperse(

@@ -77,7 +77,7 @@ final class KeyWrites {
         for (String key : keys) {
             query.condition(key).ifPresent(conditions::add);
         }
-        return conditions;
+        return List.copyOf(conditions);
     }
 
     private static SortedMap<String, String> parsePairs(byte[] body) {

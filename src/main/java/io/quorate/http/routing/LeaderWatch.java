@@ -55,7 +55,7 @@ final class LeaderWatch {
         };
         Cancellable scheduledChecks = system.scheduler()
                 .scheduleWithFixedDelay(CHECK_INTERVAL, CHECK_INTERVAL, check, system.executionContext());
-        var unused = response.whenComplete((httpResponse, failure) -> {
+        var _ = response.whenComplete((httpResponse, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (!result.complete(httpResponse)) {

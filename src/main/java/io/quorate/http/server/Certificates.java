@@ -53,7 +53,7 @@ public final class Certificates {
 
     private static SSLContext withOwnCertificate(HttpsSettings settings, boolean skipVerify) {
         // Asks for the passphrase of an encrypted key now, because a reload never prompts.
-        var unused = TlsContexts.keyManager(settings.certificate(), settings.privateKey(), PassphrasePrompt::ask);
+        var _ = TlsContexts.keyManager(settings.certificate(), settings.privateKey(), PassphrasePrompt::ask);
         return TlsContexts.reloading(
                 Optional.of(settings.certificate()), Optional.of(settings.privateKey()), settings.caFile(), skipVerify);
     }

@@ -20,6 +20,7 @@ import akka.util.ByteString;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -149,10 +150,10 @@ final class UnixSocket implements AutoCloseable {
     private void serve(SocketChannel channel) {
         openChannels.add(channel);
         Attributes blockingDispatcher = ActorAttributes.dispatcher(DISPATCHER);
-        Source<ByteString, ?> in = StreamConverters.fromInputStream(() -> SocketChannelStreams.input(channel))
+        Source<ByteString, ?> in = StreamConverters.fromInputStream(() -> Channels.newInputStream(channel))
                 .withAttributes(blockingDispatcher);
         Sink<ByteString, CompletionStage<akka.stream.IOResult>> out = StreamConverters.fromOutputStream(
-                        () -> SocketChannelStreams.output(channel), true)
+                        () -> Channels.newOutputStream(channel), true)
                 .withAttributes(blockingDispatcher);
         in.via(httpFlowFactory.apply(channel))
                 .runWith(out, materializer)

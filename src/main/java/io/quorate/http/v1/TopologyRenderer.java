@@ -37,7 +37,7 @@ public final class TopologyRenderer {
             Comparator.comparing((ListedServer server) -> server.cluster().name());
     public static final Comparator<ListedServer> BY_DEPTH = Comparator.comparingInt(
                     (ListedServer server) -> server.member().depth())
-            .thenComparing(server -> -server.cluster()
+            .thenComparingInt(server -> -server.cluster()
                     .topology()
                     .replicasOf(server.member().key())
                     .size())

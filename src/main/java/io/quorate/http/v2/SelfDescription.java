@@ -38,14 +38,13 @@ public final class SelfDescription {
 
     /**
      * Declares an endpoint whose reply is looked up at request time. The reply describes this endpoint too, so it can
-     * be built only after the endpoint exists.
+     * be built only after the endpoint exists. It is built at the first request, to keep the start short.
      */
-    /** The reply is built at the first request, to keep the start short. */
     private Endpoint untypedEndpoint(String path, String summary, Supplier<Reply> reply) {
         return Endpoint.get(path, summary)
                 .returns(new Success(200, BodyFormat.UNTYPED, Object.class))
                 .servedLocally()
-                .handledBy(call -> replies.computeIfAbsent(path, unused -> reply.get()));
+                .handledBy(call -> replies.computeIfAbsent(path, _ -> reply.get()));
     }
 
     /** Links to all GET endpoints that have no path parameters. */

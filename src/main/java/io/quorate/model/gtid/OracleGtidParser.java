@@ -63,7 +63,7 @@ final class OracleGtidParser {
         if (scanner.skip('-')) {
             last = scanner.readNumber(first, GtidSet.MAX_SEQUENCE, "an interval end");
         }
-        builders.computeIfAbsent(source, unused -> new IntervalsBuilder()).add(first, last);
+        builders.computeIfAbsent(source, _ -> new IntervalsBuilder()).add(first, last);
     }
 
     private static final class IntervalsBuilder {

@@ -104,7 +104,7 @@ public record Backup(Instant takenAt, ReplicatedState state) {
 
     /** Checks the header and the checksum in constant memory. Leaves the stream open. */
     public static void verify(InputStream source) throws IOException {
-        int unused = unpack(source, Long.MAX_VALUE, DataInputStream::readInt);
+        int _ = unpack(source, Long.MAX_VALUE, DataInputStream::readInt);
     }
 
     private interface ContentReader<T> {

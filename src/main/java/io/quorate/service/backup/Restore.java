@@ -72,7 +72,7 @@ public record Restore(
         LiveServers servers = new LiveServers(probe);
         // Planning waits for probes, and the state can change meanwhile. So plan once to fill the probe cache, and then
         // plan again against the current state.
-        RestorePlan unused = plan(backup, isReplaceMode, servers);
+        var _ = plan(backup, isReplaceMode, servers);
         RestorePlan plan = plan(backup, isReplaceMode, servers);
         Optional<String> refusal = commit(plan.changes());
         // Restore the clusters again. Meanwhile discovery may have registered a cluster, or removed a restored cluster

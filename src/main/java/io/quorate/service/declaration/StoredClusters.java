@@ -44,7 +44,7 @@ final class StoredClusters {
             Cluster cluster = new Cluster(entry.id(), name, aliasOf(name, entry), entry.settings());
             byId.put(entry.id(), cluster);
             cluster.alias()
-                    .ifPresent(alias -> byAlias.computeIfAbsent(alias, unused -> new ArrayList<>())
+                    .ifPresent(alias -> byAlias.computeIfAbsent(alias, _ -> new ArrayList<>())
                             .add(cluster));
         });
     }

@@ -54,7 +54,7 @@ public final class IdempotentRequests {
                     : CompletableFuture.completedFuture(refusalForReusedId(
                             request, existingRequest.request().description()));
         }
-        var unused = tasks.fork(() -> runOrReturnRecordedOutcome(request, work)).whenComplete((result, failure) -> {
+        var _ = tasks.fork(() -> runOrReturnRecordedOutcome(request, work)).whenComplete((result, failure) -> {
             runningRequests.remove(request.id());
             if (failure == null) {
                 outcome.complete(result);

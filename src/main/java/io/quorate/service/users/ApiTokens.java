@@ -86,7 +86,7 @@ public record ApiTokens(ReplicatedLog log, InstantSource clock, TokenUses uses, 
                 new ApiToken(id, name, owner, grant, now, now.plusSeconds(lifetimeSeconds), Secrets.digest(secret));
         return log.propose(new UserChange.CreateApiToken(token))
                 .thenApply(Changes::valueOrThrow)
-                .thenApply(unused -> new Created(token, Secret.of(secret)));
+                .thenApply(_ -> new Created(token, Secret.of(secret)));
     }
 
     private void validate(String name, Grant grant, long lifetimeSeconds) {

@@ -56,7 +56,7 @@ final class SignInLimiter {
         for (String key : List.of(keyOf(user, client), client)) {
             counters.computeIfPresent(
                     key,
-                    (unused, counter) ->
+                    (_, counter) ->
                             counter.failures() <= 1 ? null : new Counter(counter.endsAt(), counter.failures() - 1));
         }
     }

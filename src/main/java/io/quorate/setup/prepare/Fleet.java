@@ -86,7 +86,8 @@ record Fleet(List<Server> servers) {
                 .distinct()
                 .map(root -> servers.stream()
                         .filter(server -> rootOf(server).equals(root))
-                        .sorted(Comparator.comparing(server -> ancestry(server).indexOf(root)))
+                        .sorted(Comparator.comparingInt(
+                                server -> ancestry(server).indexOf(root)))
                         .toList())
                 .toList();
     }

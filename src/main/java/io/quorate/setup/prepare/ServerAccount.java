@@ -116,7 +116,7 @@ record ServerAccount(
                                 : ", for example with ALTER USER " + name(account) + " DISCARD OLD PASSWORD"));
             }
         }
-        return obstacles;
+        return List.copyOf(obstacles);
     }
 
     private PasswordHash newest(AccountPasswords account) {

@@ -31,27 +31,29 @@ final class StepRunner {
 
     void run(PreparationStep step) throws SQLException, ServerException, InterruptedException {
         InstanceKey key = step.server();
-        if (step instanceof PreparationStep.Statement statement) {
-            execute(statement);
-        } else if (step instanceof PreparationStep.Watch wait) {
-            watch(wait);
-        } else if (step instanceof PreparationStep.SwitchToGtids change) {
-            GtidSwitch gtidSwitch = new GtidSwitch(sessions, fleet.server(key), change);
-            switches.add(gtidSwitch);
-            gtidSwitch.run();
-        } else if (step instanceof PreparationStep.Checked checked) {
-            Optional<String> obstacle = checked.obstacle(fleet, ServerReader.readAll(goal, sessions));
-            if (obstacle.isPresent()) {
-                throw SqlErrors.notSent(obstacle.get());
+        switch (step) {
+            case PreparationStep.Statement statement -> execute(statement);
+            case PreparationStep.Watch wait -> watch(wait);
+            case PreparationStep.SwitchToGtids change -> {
+                GtidSwitch gtidSwitch = new GtidSwitch(sessions, fleet.server(key), change);
+                switches.add(gtidSwitch);
+                gtidSwitch.run();
             }
-            if (!step.isComment()) {
-                query(key, step.text());
+            case PreparationStep.Checked checked -> {
+                Optional<String> obstacle = checked.obstacle(fleet, ServerReader.readAll(goal, sessions));
+                if (obstacle.isPresent()) {
+                    throw SqlErrors.notSent(obstacle.get());
+                }
+                if (!step.isComment()) {
+                    query(key, step.text());
+                }
             }
-        } else {
-            CallDeadline deadline = CallDeadline.in(ChannelWatch.WAIT_LIMIT);
-            while (query(key, "SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'").stream()
-                    .noneMatch(row -> row.textOrEmpty("value").equals("0"))) {
-                ChannelWatch.pause(deadline, "a transaction without a GTID may still be running");
+            default -> {
+                CallDeadline deadline = CallDeadline.in(ChannelWatch.WAIT_LIMIT);
+                while (query(key, "SHOW GLOBAL STATUS LIKE 'Ongoing_anonymous_transaction_count'").stream()
+                        .noneMatch(row -> row.textOrEmpty("value").equals("0"))) {
+                    ChannelWatch.pause(deadline, "a transaction without a GTID may still be running");
+                }
             }
         }
     }

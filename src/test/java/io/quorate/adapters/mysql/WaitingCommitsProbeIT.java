@@ -64,7 +64,7 @@ class WaitingCommitsProbeIT {
     }
 
     private static void startCommit(ExecutorService clients, SandboxServer server, int rowId) {
-        var unused = clients.submit(() -> {
+        var _ = clients.submit(() -> {
             try (Connection connection = server.connect();
                     Statement statement = connection.createStatement()) {
                 connection.setNetworkTimeout(Runnable::run, 0);

@@ -13,17 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator replaces the jar of Connector/J. The node must work, and leave the driver's private fields alone. */
 class ReplacedDriverIT {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"older", "newer"})
-    void aNodeFailsOverWithAnotherVersion(String version, @TempDir Path folder) throws IOException {
-        Path driver = Path.of("target/drivers", version + ".jar").toAbsolutePath();
+    @Test
+    void aNodeFailsOverWithAnotherVersion(@TempDir Path folder) throws IOException {
+        Path driver = Path.of("target/drivers/older.jar").toAbsolutePath();
         Path loadedClasses = folder.resolve("classes.log");
         List<String> program = List.of(
                 NodeOptions.javaCommand().get(0),
@@ -55,6 +53,6 @@ class ReplacedDriverIT {
                 .singleElement()
                 .asString()
                 .contains("NativeSession")
-                .endsWith(version + ".jar");
+                .endsWith("older.jar");
     }
 }

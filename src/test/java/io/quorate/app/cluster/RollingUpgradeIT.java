@@ -228,7 +228,7 @@ class RollingUpgradeIT {
             cluster.awaitWhole(primary);
             SandboxServer candidate = cluster.servers.get(1);
             candidate.link().orElseThrow().cutBefore("SET GLOBAL read_only = 0");
-            var unused = cluster.request("force-master-takeover", primary, candidate);
+            var _ = cluster.request("force-master-takeover", primary, candidate);
             cluster.await("the failover has ended", () -> cluster.lastRecovery() > 0);
             cluster.await(
                     "both servers have a pending undo",
@@ -259,7 +259,7 @@ class RollingUpgradeIT {
     private static void transferLeadership(QuorateCluster cluster, CheckedWorkload checkedWorkload, int number) {
         ClusterNode newLeader = cluster.node(number);
         cluster.await(newLeader + " leads", () -> {
-            var unused = newLeader.request("POST", "/api/v2/raft/transfer/" + newLeader.raftAddress(), "", "");
+            var _ = newLeader.request("POST", "/api/v2/raft/transfer/" + newLeader.raftAddress(), "", "");
             return newLeader.isLeader();
         });
         checkedWorkload.awaitProgress();

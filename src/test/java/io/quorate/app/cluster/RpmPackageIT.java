@@ -61,7 +61,7 @@ class RpmPackageIT {
     void theInstalledServiceRunsAndKeepsItsDataWhenReinstalledOrRemoved() throws IOException {
         try (PrivateRoot root = new PrivateRoot()) {
             PackagedService service = new PackagedService(root, UNIT_FILE);
-            prepare(root, "jre-17-headless");
+            prepare(root, "jre-25-headless");
             root.run("root", RPM + "--install /tmp/quorate.rpm; " + RPM + "--verify quorate");
             assertThat(takeSystemdCalls(root)).containsExactly("--system daemon-reload");
             service.checkInstallation();
@@ -87,13 +87,13 @@ class RpmPackageIT {
     @Test
     void anUpgradeNeedsARecentJavaAndKeepsAnEditedConfiguration() throws IOException {
         try (PrivateRoot root = new PrivateRoot()) {
-            prepare(root, "jre-11-headless");
+            prepare(root, "jre-21-headless");
             installStub(root, "quorate", "older-quorate");
             Files.writeString(root.file(CONFIGURATION_FILE), "edited");
             assertThat(root.run("root", "! " + RPM + "--upgrade /tmp/quorate.rpm"))
-                    .contains("jre-17-headless");
+                    .contains("jre-25-headless");
 
-            installStub(root, "java", "jre-21-headless");
+            installStub(root, "java", "jre-25-headless");
             root.run("root", RPM + "--upgrade /tmp/quorate.rpm");
 
             assertThat(root.run("root", RPM + "--query quorate") + ".rpm")

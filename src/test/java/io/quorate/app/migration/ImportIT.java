@@ -74,7 +74,7 @@ class ImportIT {
                     .hasMessageContainingAll("database_instance_downtime", "ImportOnFirstStart");
             node.restart(Map.of("ImportOnFirstStart", false));
             List<FleetEvent> events = new CopyOnWriteArrayList<>();
-            var unused = node.readModel().subscribe(events::add);
+            var _ = node.readModel().subscribe(events::add);
             // This makes the import request larger than the body limit that applies to other requests.
             String backendCopy = sample.writeSqliteFile(
                             folder, "orchestrator", "UPDATE topology_recovery_steps SET message = hex(zeroblob(50000))")

@@ -187,7 +187,8 @@ final class Application implements AutoCloseable {
 
     /** Whether this server has acknowledged a row after this moment. */
     boolean hasWriteAcknowledgedBy(SandboxServer server, long sinceNanos) {
-        return acknowledgedSince(sinceNanos).stream().anyMatch(acknowledgement -> acknowledgement.server() == server);
+        return acknowledgedSince(sinceNanos).stream()
+                .anyMatch(acknowledgement -> acknowledgement.server().equals(server));
     }
 
     /** The longest time without an acknowledgement, from the given time to the last row. */

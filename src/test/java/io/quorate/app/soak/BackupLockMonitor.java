@@ -30,7 +30,7 @@ final class BackupLockMonitor implements AutoCloseable {
         this.setup = setup;
         this.requiredAcknowledgements = requiredAcknowledgements;
         setup.lockedReplica().ifPresent(lockedReplica -> {
-            var unused = timer.scheduleWithFixedDelay(
+            var _ = timer.scheduleWithFixedDelay(
                     () -> releaseIfNeeded(lockedReplica),
                     CHECK_INTERVAL_SECONDS,
                     CHECK_INTERVAL_SECONDS,
@@ -44,7 +44,7 @@ final class BackupLockMonitor implements AutoCloseable {
             return;
         }
         List<SandboxServer> unlockedCandidates = reachableServers.stream()
-                .filter(server -> server != lockedReplica && setup.isPromotable(server))
+                .filter(server -> !server.equals(lockedReplica) && setup.isPromotable(server))
                 .toList();
         try {
             // Read the locked replica first, so that a transaction that arrives between the two reads does not seem

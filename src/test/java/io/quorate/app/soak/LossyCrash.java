@@ -80,7 +80,7 @@ final class LossyCrash {
     private static void requireNoWrite(SoakEnvironment environment, SandboxServer primary, long killedAt) {
         DataChecks.requireNone(
                 environment.application().acknowledgedSince(killedAt).stream()
-                        .filter(row -> row.server() == primary && row.sentAt() - killedAt > 0)
+                        .filter(row -> row.server().equals(primary) && row.sentAt() - killedAt > 0)
                         .toList(),
                 "rows were acknowledged by a primary that had lost transactions");
     }

@@ -62,7 +62,7 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     public List<SandboxServer> replicas() {
-        return servers.stream().filter(server -> server != primary).toList();
+        return servers.stream().filter(server -> !server.equals(primary)).toList();
     }
 
     /** Whether the primary acknowledged a row after this {@link System#nanoTime}. */
@@ -73,7 +73,7 @@ public final class NodeSoakServers implements AutoCloseable {
     /** Fails if another server has acknowledged a row since the current primary was promoted. */
     public void assertOnePrimary() {
         assertThat(application.acknowledgedSince(primarySince))
-                .filteredOn(row -> row.server() != primary)
+                .filteredOn(row -> !row.server().equals(primary))
                 .as("rows that a server other than the primary %s acknowledged", primary)
                 .isEmpty();
     }
@@ -81,7 +81,7 @@ public final class NodeSoakServers implements AutoCloseable {
     /** If a replica has acknowledged a row, records that replica as the new primary and returns true. */
     public boolean detectNewPrimary() {
         Optional<Acknowledgement> firstRow = application.acknowledgedSince(primarySince).stream()
-                .filter(row -> row.server() != primary)
+                .filter(row -> !row.server().equals(primary))
                 .findFirst();
         firstRow.ifPresent(row -> {
             primary = row.server();

@@ -189,7 +189,7 @@ final class OperationsRound {
         for (JsonNode job : environment.nodes().stoppedJobs()) {
             cluster.run("cancel-job", job.path("id").asText());
         }
-        if (primary != oldPrimary) {
+        if (!primary.equals(oldPrimary)) {
             await(oldPrimary + " is read-only", oldPrimary::reportsReadOnly);
             // A commit that was waiting for its acknowledgement exists only on the old primary.
             GtidHistories histories = environment.gtidHistories();

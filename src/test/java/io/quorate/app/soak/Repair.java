@@ -60,7 +60,7 @@ final class Repair {
 
     private List<SandboxServer> otherServers() {
         return environment.servers().stream()
-                .filter(server -> server != primary)
+                .filter(server -> !server.equals(primary))
                 .toList();
     }
 

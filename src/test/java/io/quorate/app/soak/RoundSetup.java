@@ -61,14 +61,16 @@ final class RoundSetup {
             affectedServers.put(Circumstance.RESET_BINARY_LOGS, target);
             BinaryLogs.reset(environment, target);
         }
-        chooseReplica(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
-            // MySQL's semi-sync replica plugin keeps one state for all channels. It corrupts a channel whose source
-            // differs from the others in its use of semi-sync.
-            replica.replication().stop();
-            setSemiSyncReplicaEnabled(replica, false);
-            environment.secondSource().attach(replica);
-            hasSecondChannel = true;
-        });
+        chooseReplica(Circumstance.MULTI_SOURCE, replica -> !replica.equals(target))
+                .ifPresent(replica -> {
+                    // MySQL's semi-sync replica plugin keeps one state for all channels. It corrupts a channel whose
+                    // source
+                    // differs from the others in its use of semi-sync.
+                    replica.replication().stop();
+                    setSemiSyncReplicaEnabled(replica, false);
+                    environment.secondSource().attach(replica);
+                    hasSecondChannel = true;
+                });
         awaitReplicas();
         if (plan.has(Circumstance.PURGED_LOGS)) {
             BinaryLogs.purge(environment);
@@ -181,7 +183,7 @@ final class RoundSetup {
     }
 
     boolean isAffectedBy(SandboxServer server, Circumstance circumstance) {
-        return affectedServers.get(circumstance) == server;
+        return server.equals(affectedServers.get(circumstance));
     }
 
     boolean isFiltered(SandboxServer server) {

@@ -122,7 +122,7 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     List<SandboxServer> replicas() {
-        return servers().stream().filter(server -> server != primary).toList();
+        return servers().stream().filter(server -> !server.equals(primary)).toList();
     }
 
     Application application() {
@@ -264,7 +264,7 @@ final class SoakEnvironment implements AutoCloseable {
     Acknowledgement awaitWrite(SandboxServer server) {
         long now = System.nanoTime();
         Supplier<Optional<Acknowledgement>> nextAcknowledgement = () -> application.acknowledgedSince(now).stream()
-                .filter(row -> row.server() == server && row.sentAt() - now > 0)
+                .filter(row -> row.server().equals(server) && row.sentAt() - now > 0)
                 .findFirst();
         await(server + " commits a row", () -> nextAcknowledgement.get().isPresent());
         return nextAcknowledgement.get().orElseThrow();

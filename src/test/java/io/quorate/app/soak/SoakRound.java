@@ -205,7 +205,7 @@ final class SoakRound {
                     : waitAndFindCurrentPrimary(faultAt);
             wasUnlockedEarly = lockMonitor.wasUnlockedEarly(primary);
         }
-        if (primary == oldPrimary) {
+        if (primary.equals(oldPrimary)) {
             reconnectAfterRestart();
         } else {
             // Every faulted server may have been the primary: the old primary fails first, and a replica that fails
@@ -214,7 +214,7 @@ final class SoakRound {
         }
         possiblePrimaries.add(primary);
         boolean isSuccessorPredictable =
-                primary != oldPrimary && environment.faultedServers().size() == 1 && !wasUnlockedEarly;
+                !primary.equals(oldPrimary) && environment.faultedServers().size() == 1 && !wasUnlockedEarly;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
         SoakEnvironment.await("all recoveries end", environment.nodes()::areRecoveriesFinished);
         DataChecks.requireEqualTables(
@@ -241,7 +241,7 @@ final class SoakRound {
                 outage,
                 lostRowCount,
                 rowsBeforeFencing,
-                primary != oldPrimary,
+                !primary.equals(oldPrimary),
                 Duration.ofNanos(System.nanoTime() - startedAt),
                 List.copyOf(phases));
     }
@@ -265,7 +265,7 @@ final class SoakRound {
                 "the primary is replaced or no recovery is running",
                 () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesFinished());
         if (environment.reachableServers().stream()
-                .allMatch(server -> server == oldPrimary || server.reportsReadOnly())) {
+                .allMatch(server -> server.equals(oldPrimary) || server.reportsReadOnly())) {
             environment.markReachable(oldPrimary);
             return oldPrimary;
         }
@@ -306,7 +306,7 @@ final class SoakRound {
     private Optional<SandboxServer> successor(long faultAt) {
         return environment.reachableServers().stream()
                 .filter(server ->
-                        server != oldPrimary && environment.application().hasWriteAcknowledgedBy(server, faultAt))
+                        !server.equals(oldPrimary) && environment.application().hasWriteAcknowledgedBy(server, faultAt))
                 .findFirst();
     }
 
@@ -370,7 +370,7 @@ final class SoakRound {
                 Application.rowsMissingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary);
         DataChecks.requireNone(
                 lostRows.stream()
-                        .filter(row -> row.server() == primary
+                        .filter(row -> row.server().equals(primary)
                                 || !environment.faultedServers().contains(row.server()))
                         .toList(),
                 "rows acknowledged by a healthy server were lost");

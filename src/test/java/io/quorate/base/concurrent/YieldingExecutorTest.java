@@ -20,7 +20,7 @@ class YieldingExecutorTest {
         while (!sharedQueue.isEmpty()) {
             sharedQueue.remove().run();
         }
-        assertThat(completedTasks.remove(8)).isEqualTo(-1);
+        assertThat(completedTasks.remove(/* index */ 8)).isEqualTo(-1);
         assertThat(completedTasks).hasSize(100).isSorted();
     }
 }

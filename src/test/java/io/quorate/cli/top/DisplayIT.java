@@ -23,7 +23,7 @@ class DisplayIT {
     /** Draws without a pause while the signals of a resize arrive, and then shows "done" until a key is pressed. */
     public static void main(String[] args) throws IOException {
         System.setOut(new PrintStream(System.out) {
-            /** A slow terminal, so that a signal arrives in the middle of a frame. */
+            /* A slow terminal, so that a signal arrives in the middle of a frame. */
             @Override
             public void write(byte[] bytes) throws IOException {
                 super.write(bytes);
@@ -36,7 +36,7 @@ class DisplayIT {
                     .start();
             for (int frame = 0; display.pollKey().isEmpty(); frame++) {
                 String line = signals.isAlive() ? String.valueOf(frame % 10).repeat(100) : "done";
-                var unused = display.wasResized();
+                var _ = display.wasResized();
                 display.draw(
                         new Frame(List.of("header"), Collections.nCopies(20, line), 0, Optional.empty(), "footer"));
             }

@@ -113,14 +113,15 @@ final class JournalClient {
         List<PersistentRepr> events = new ArrayList<>();
         while (true) {
             Object message = probe.receiveOne(TIMEOUT);
-            if (message instanceof JournalProtocol.ReplayedMessage replayed) {
-                events.add(replayed.persistent());
-            } else if (message instanceof JournalProtocol.RecoverySuccess success) {
-                return new Replay(events, success.highestSequenceNr(), "");
-            } else if (message instanceof JournalProtocol.ReplayMessagesFailure failure) {
-                return new Replay(events, 0, String.valueOf(failure.cause().getMessage()));
-            } else {
-                throw new AssertionError("Unexpected message during a replay: " + message);
+            switch (message) {
+                case JournalProtocol.ReplayedMessage replayed -> events.add(replayed.persistent());
+                case JournalProtocol.RecoverySuccess success -> {
+                    return new Replay(events, success.highestSequenceNr(), "");
+                }
+                case JournalProtocol.ReplayMessagesFailure failure -> {
+                    return new Replay(events, 0, String.valueOf(failure.cause().getMessage()));
+                }
+                default -> throw new AssertionError("Unexpected message during a replay: " + message);
             }
         }
     }

@@ -74,7 +74,7 @@ public final class SystemdServer extends SandboxServer {
     }
 
     private void run(String script) {
-        var unused = shell.apply(script);
+        var _ = shell.apply(script);
     }
 
     @Override

@@ -138,7 +138,7 @@ public record TopologyCheck(List<Entry> entries) {
                 }
             }
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** Whether the primary has these transactions now, so it must have written them after its state was read. */

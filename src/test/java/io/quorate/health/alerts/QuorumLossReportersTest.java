@@ -24,7 +24,7 @@ class QuorumLossReportersTest {
     @ParameterizedTest
     @CsvSource({"a, WILLING, true", "c, WILLING, false", "c, COVERED, true", "a, UNABLE, false"})
     void nodeBLeavesTheReportToAPeerThatCoversItOrHasALowerId(String peer, Stance peerStance, boolean isLeftToPeer) {
-        var unused = new QuorumLossReporters(new Channel(peer, handlers), () -> peerStance);
+        var _ = new QuorumLossReporters(new Channel(peer, handlers), () -> peerStance);
         QuorumLossReporters b = new QuorumLossReporters(new Channel("b", handlers), () -> Stance.WILLING);
 
         assertThat(b.leavesReportToPeer(false)).as("before any answer").isTrue();

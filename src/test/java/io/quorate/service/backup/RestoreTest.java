@@ -105,7 +105,7 @@ class RestoreTest {
                 List.of(),
                 Discard.State.DISCARDED,
                 NOW);
-        var unused = originalLog.propose(new DiscardChange.RecordDiscard(discard));
+        var _ = originalLog.propose(new DiscardChange.RecordDiscard(discard));
 
         restore(/* replaceExisting= */ false);
 

@@ -66,7 +66,7 @@ class PrepareSafetyIT {
                 : stock.with("gtid-mode=ON", "enforce-gtid-consistency=ON");
         servers = PAIRS.computeIfAbsent(
                 distribution,
-                unused -> Stream.of(11, 12)
+                _ -> Stream.of(11, 12)
                         .parallel()
                         .map(id -> TestServers.sandbox(distribution).start(spec.with("server-id=" + id)))
                         .toList());

@@ -72,7 +72,7 @@ class DemotedPrimaryTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
                             () -> sim.faults().kill("primary"));
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("replica1"));
 
             sim.faults().restart("primary", /* isWritable= */ true, 0);
@@ -109,7 +109,7 @@ class DemotedPrimaryTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
                             () -> sim.faults().crashLeader(Duration.ofSeconds(20)));
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
             assertThat(sim.awaitRecovery().successor()).isEmpty();
 
             sim.server("replica1").setReadOnly(false);
@@ -129,7 +129,7 @@ class DemotedPrimaryTest {
 
     private static SimCluster demote(Simulation sim, Flavor flavor) {
         SimCluster cluster = start(sim, flavor);
-        var unused = sim.takeOver("primary", Optional.of("replica1"));
+        var _ = sim.takeOver("primary", Optional.of("replica1"));
         assertThat(cluster.awaitRecovery().successor()).contains(sim.key("replica1"));
         return cluster;
     }

@@ -167,13 +167,14 @@ class FencingTest {
         replicas.forEach(replica -> replica.replicateFrom(primary));
         cluster.acknowledgeAll();
 
-        if (observedChanges == ObservedChanges.ONLY_THE_SUCCESSOR) {
-            refresh(sim, "replica2");
-        } else if (observedChanges == ObservedChanges.ONLY_THE_OTHER_REPLICA) {
-            refresh(sim, "replica1");
-        } else if (observedChanges == ObservedChanges.EVERYTHING) {
-            awaitPrimary(sim, cluster, "primary");
-            assertThat(cluster.writableServers()).containsExactly("primary");
+        switch (observedChanges) {
+            case ObservedChanges.ONLY_THE_SUCCESSOR -> refresh(sim, "replica2");
+            case ObservedChanges.ONLY_THE_OTHER_REPLICA -> refresh(sim, "replica1");
+            case ObservedChanges.EVERYTHING -> {
+                awaitPrimary(sim, cluster, "primary");
+                assertThat(cluster.writableServers()).containsExactly("primary");
+            }
+            default -> {}
         }
     }
 

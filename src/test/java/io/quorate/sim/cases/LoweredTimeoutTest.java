@@ -63,7 +63,7 @@ class LoweredTimeoutTest {
                                             Duration.ofNanos(1),
                                             () -> sim.faults().crashLeader(Duration.ofSeconds(5))));
 
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
 
             cluster.await("a lowered timeout", () -> primary.netTimeoutSeconds() < DEFAULT_TIMEOUT_SECONDS);
             sim.sleep(SimCluster.OBSERVATION_PERIOD);
@@ -87,7 +87,7 @@ class LoweredTimeoutTest {
                                             () -> sim.faults().crashLeader(Duration.ofSeconds(5))));
             sim.faults().loseNextProposalOutcome(/* isCommitted= */ false);
 
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
 
             sim.sleep(SimCluster.OBSERVATION_PERIOD);
             assertThat(sim.server("primary").netTimeoutSeconds()).isEqualTo(DEFAULT_TIMEOUT_SECONDS);

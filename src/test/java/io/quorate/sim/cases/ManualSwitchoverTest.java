@@ -35,7 +35,7 @@ class ManualSwitchoverTest {
                                 statementOn("replica2", Kind.START_REPLICATION), sim.faults()::transferLeadership);
             }
 
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
             RecoveryRecord resumedRecovery = sim.awaitRecovery();
 
             assertThat(sim.recoveries()).hasSize(1 + leaderChanges);
@@ -49,7 +49,7 @@ class ManualSwitchoverTest {
             SimCluster cluster = startWithReadOnlyPrimary(sim);
             sim.faults().onStatement(statementOn("replica1", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
 
-            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            var _ = sim.takeOver("primary", Optional.of("replica1"));
 
             assertStaysReadOnly(cluster, sim.awaitRecovery());
         });
@@ -72,7 +72,7 @@ class ManualSwitchoverTest {
             Write lastWrite = client.write(primary, -1);
             cluster.await("the SQL error", () -> lastWrite.isAcknowledged() && brokenReplica.isApplierBroken());
 
-            var unused = sim.forceFailover("primary", Optional.empty());
+            var _ = sim.forceFailover("primary", Optional.empty());
             RecoveryRecord recovery = cluster.awaitRecovery();
 
             assertThat(recovery.successor()).contains(sim.key("healthy"));

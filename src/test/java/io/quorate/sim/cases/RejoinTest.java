@@ -40,7 +40,7 @@ class RejoinTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
                             () -> sim.faults().kill("lost"));
-            var unused = sim.forceFailover("primary", Optional.of("best"));
+            var _ = sim.forceFailover("primary", Optional.of("best"));
             sim.awaitRecovery();
             Write write = sim.network().addClient("tester").write(sim.server("best"));
             sim.sleep(SimCluster.OBSERVATION_PERIOD);

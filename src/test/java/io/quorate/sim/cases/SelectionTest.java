@@ -89,7 +89,7 @@ class SelectionTest {
                                             Duration.ofMillis(20),
                                             () -> sim.faults().kill("primary")));
 
-            var unused = sim.takeOver("primary", Optional.of("target"));
+            var _ = sim.takeOver("primary", Optional.of("target"));
             cluster.await(
                     "the failover",
                     () -> sim.recoveries().size() == 2
@@ -115,7 +115,7 @@ class SelectionTest {
             sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofMillis(500), values -> true);
             sim.start();
 
-            var unused = sim.takeOver("primary", Optional.of("target"));
+            var _ = sim.takeOver("primary", Optional.of("target"));
             RecoveryRecord takeover = cluster.awaitRecovery();
 
             assertThat(takeover.successor()).contains(sim.key("target"));

@@ -107,7 +107,7 @@ final class Connection {
         isBusy = true;
         needsSweep = true;
         hasSentChange = false;
-        var unused = gateways.currentEpoch();
+        var _ = gateways.currentEpoch();
         deadline = deadlineNanos;
         cancellation = new CompletableFuture<>();
         gateways.openConnections.add(this);

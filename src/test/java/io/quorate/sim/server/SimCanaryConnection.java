@@ -39,7 +39,7 @@ final class SimCanaryConnection implements CanaryConnection {
             }
             Write write =
                     new SimClient(server.network, connection.gateways.node).write(server, firstRow(run) + sequence);
-            connection.await(connection.callTimeout, unused -> write.state() != Write.State.PENDING);
+            connection.await(connection.callTimeout, _ -> write.state() != Write.State.PENDING);
             return write.isAcknowledged() ? OptionalLong.of(serverId) : OptionalLong.empty();
         });
     }

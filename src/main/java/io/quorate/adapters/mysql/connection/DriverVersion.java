@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 final class DriverVersion {
 
     /** Before changing this version, check how it uses each field that {@link DriverMemory} sets. */
-    private static final String SHIPPED = "9.7.0";
+    private static final String SHIPPED = "26.10.0";
 
     static final boolean IS_SHIPPED = isShipped();
 

@@ -3,7 +3,6 @@ package io.quorate.adapters.mysql.connection;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.SqlErrors;
-import io.quorate.base.concurrent.BlockingExecutor;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import java.io.IOException;
@@ -21,8 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,16 +52,10 @@ final class Logins {
     private static final Duration MAX_LOCAL_DELAY = Duration.ofMinutes(2);
 
     /**
-     * Virtual threads where possible. A large fleet's first logins come in hundreds, and on a platform thread each they
+     * A large fleet's first logins come in hundreds, and on a platform thread each they
      * would leave Raft's threads too little CPU time for heartbeats.
      */
-    private final Executor executor = BlockingExecutor.virtualThreads()
-            .orElseGet(() -> new ThreadPoolExecutor(
-                    0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                        Thread thread = new Thread(task, "mysql-login");
-                        thread.setDaemon(true);
-                        return thread;
-                    }));
+    private final Executor executor = Executors.newVirtualThreadPerTaskExecutor();
 
     /** The logins that no caller is waiting for. Each list is ordered oldest first. */
     private final Map<Target, List<Login>> unclaimedLogins = new HashMap<>();
@@ -263,7 +255,7 @@ final class Logins {
         logins.sort(Comparator.comparingLong(Login::startedAt));
         if (!login.wasLeftUnclaimed().getAndSet(true)) {
             login.transport().enableFastKeepAlive();
-            var unused = login.result()
+            var _ = login.result()
                     .whenCompleteAsync(
                             (connection, error) -> {
                                 if (remove(target, login) && error == null) {

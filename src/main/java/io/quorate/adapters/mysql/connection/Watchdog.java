@@ -24,7 +24,7 @@ public final class Watchdog {
         if (isPlaceholderTaskScheduled.compareAndSet(false, true)) {
             // The timer thread is woken whenever a new task becomes the earliest one. This placeholder task is due
             // before most timeouts, which makes such wake-ups rare.
-            var unused = timer.schedule(() -> isPlaceholderTaskScheduled.set(false), 1, TimeUnit.SECONDS);
+            var _ = timer.schedule(() -> isPlaceholderTaskScheduled.set(false), 1, TimeUnit.SECONDS);
         }
         AtomicBoolean fired = new AtomicBoolean();
         Future<?> timeoutTask = timer.schedule(

@@ -59,7 +59,7 @@ final class JdbcClients implements Clients.Writer {
 
     private static final String REPLICATION_PRIVILEGE_QUERY =
             "SELECT COUNT(*) AS accounts, COALESCE(SUM(repl_slave_priv = 'Y'), 0) AS able"
-                    + " FROM mysql.user WHERE user = %s";
+                    + " FROM mysql.user WHERE user = ";
 
     /** {@code ER_NO_SUCH_THREAD}: the connection has already ended. */
     private static final int NO_SUCH_THREAD = 1094;
@@ -308,7 +308,7 @@ final class JdbcClients implements Clients.Writer {
 
     private static Optional<Boolean> mayReplicate(Session session, String user) throws SQLException {
         try {
-            return session.query(REPLICATION_PRIVILEGE_QUERY.formatted(SqlText.quote(user))).stream()
+            return session.query(REPLICATION_PRIVILEGE_QUERY + SqlText.quote(user)).stream()
                     .findFirst()
                     .map(row -> row.numberOrZero("able") > 0);
         } catch (SQLException e) {

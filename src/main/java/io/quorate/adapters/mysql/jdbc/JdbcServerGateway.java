@@ -409,7 +409,7 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         void prepare(ServerConnection connection) throws SQLException {
             beforeCall(connection);
             try {
-                var unused = sweep(connection);
+                var _ = sweep(connection);
             } catch (SQLException e) {
                 // The server must stay monitored. An admission sweeps again, and fails with this error.
                 if (!SqlErrors.leavesConnectionUsable(e)) {

@@ -201,7 +201,7 @@ public final class JdbcServerGateways implements ServerGateways {
     /** Has a factory of its own, because a proxy's address does not tell which cluster's account to use. */
     private ConnectionGuard guardForProxy(InstanceKey address, InstanceKey member, Duration timeout) {
         ConnectionFactory connections = new ConnectionFactory(
-                settings, unused -> accounts.forServer(member), nameService, new TlsContext(settings.tls()));
+                settings, _ -> accounts.forServer(member), nameService, new TlsContext(settings.tls()));
         return new ConnectionGuard(address, connections, watchdog, timeout, Duration.ZERO);
     }
 

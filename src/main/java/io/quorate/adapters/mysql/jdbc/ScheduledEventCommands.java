@@ -59,7 +59,7 @@ final class ScheduledEventCommands {
             alter(eventsToEnable, "ENABLE");
         } else {
             alter(filterEvents(allEvents, /* isEnabled= */ true, name -> !wantedNames.contains(name)), disableClause);
-            Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, unused -> alter(eventsToEnable, "ENABLE"));
+            Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, _ -> alter(eventsToEnable, "ENABLE"));
         }
         Set<Name> existingNames = allEvents.stream().map(EventReader::name).collect(Collectors.toSet());
         List<Name> missingNames =
@@ -85,14 +85,12 @@ final class ScheduledEventCommands {
         }
         // Stop the scheduler first, because clearing super_read_only would let the events run.
         session.query("SET GLOBAL event_scheduler = OFF");
-        return Cleanup.runWithCleanup(
-                session, Statements.START_SCHEDULER, unused -> disableDespiteSuperReadOnly(events));
+        return Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, _ -> disableDespiteSuperReadOnly(events));
     }
 
     private boolean disableDespiteSuperReadOnly(List<Row> events) throws SQLException {
         session.query("SET GLOBAL super_read_only = 0");
-        return Cleanup.runWithCleanup(
-                session, "SET GLOBAL super_read_only = 1", unused -> alter(events, disableClause));
+        return Cleanup.runWithCleanup(session, "SET GLOBAL super_read_only = 1", _ -> alter(events, disableClause));
     }
 
     private boolean isOn(String variable) throws SQLException {
@@ -112,7 +110,7 @@ final class ScheduledEventCommands {
             return true;
         }
         session.query(PREPARE_SESSION);
-        return Cleanup.runWithCleanup(session, RESTORE_SESSION, unused -> alterEach(events, status));
+        return Cleanup.runWithCleanup(session, RESTORE_SESSION, _ -> alterEach(events, status));
     }
 
     /** Continues with the remaining events if one cannot be altered. */

@@ -234,7 +234,7 @@ public final class Statements {
 
     /**
      * On MariaDB, makes new GTIDs continue after the last applied sequence number. Sent before making the server
-     * writable; see {@link io.quorate.adapters.mysql.TransactionHistory#continueSequenceNumbers}.
+     * writable; see {@link io.quorate.adapters.mysql.TransactionHistory.Writer#continueSequenceNumbers}.
      */
     public List<String> continueSequenceNumbers() {
         return version.isMariaDb()

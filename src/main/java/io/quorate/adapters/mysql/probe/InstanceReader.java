@@ -184,7 +184,7 @@ public final class InstanceReader {
                 channelNames.add(channel.name());
             }
         }
-        return channelNames;
+        return List.copyOf(channelNames);
     }
 
     private static boolean hasUnusableAccount(ProbeRows probe, ReplicationChannel channel) {

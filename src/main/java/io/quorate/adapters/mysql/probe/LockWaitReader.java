@@ -30,7 +30,7 @@ final class LockWaitReader {
             + " CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM'))) AS seconds FROM information_schema.innodb_trx";
 
     private static final String ROW_LOCK_HOLDERS = "SELECT trx_mysql_thread_id AS id FROM information_schema.innodb_trx"
-            + " WHERE trx_state != 'LOCK WAIT' AND trx_id IN (SELECT %s)";
+            + " WHERE trx_state != 'LOCK WAIT' AND trx_id IN ";
 
     private final Session session;
     private final ServerVersion version;
@@ -73,7 +73,7 @@ final class LockWaitReader {
         String blockers = !version.isMariaDb() && version.isAtLeast(8, 0, 0)
                 ? "blocking_engine_transaction_id FROM performance_schema.data_lock_waits"
                 : "blocking_trx_id FROM information_schema.innodb_lock_waits";
-        String holdersQuery = isRowLock ? ROW_LOCK_HOLDERS.formatted(blockers) : METADATA_LOCK_HOLDERS;
+        String holdersQuery = isRowLock ? ROW_LOCK_HOLDERS + "(SELECT " + blockers + ")" : METADATA_LOCK_HOLDERS;
         Set<Long> ids =
                 query(holdersQuery).stream().map(row -> row.numberOrZero("id")).collect(Collectors.toSet());
         List<Row> sessions = query("SHOW PROCESSLIST").stream()

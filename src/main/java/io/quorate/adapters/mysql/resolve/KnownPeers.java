@@ -59,7 +59,7 @@ public final class KnownPeers implements PeerNames {
         }
         String previousUuid = uuids.put(key, uuid);
         if (previousUuid != null) {
-            serversByUuid.computeIfPresent(previousUuid, (unused, keys) -> without(keys, key));
+            serversByUuid.computeIfPresent(previousUuid, (_, keys) -> without(keys, key));
         }
         if (!uuid.isEmpty()) {
             serversByUuid.merge(uuid, Set.of(key), KnownPeers::union);

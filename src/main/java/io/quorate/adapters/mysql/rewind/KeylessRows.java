@@ -42,7 +42,7 @@ final class KeylessRows implements ChangedRows {
         tallies.merge(
                 row.content(),
                 new Tally(row, -1, 1),
-                (tally, unused) -> new Tally(row, tally.added - 1, Math.max(tally.needed, 1 - tally.added)));
+                (tally, _) -> new Tally(row, tally.added - 1, Math.max(tally.needed, 1 - tally.added)));
     }
 
     @Override
@@ -50,7 +50,7 @@ final class KeylessRows implements ChangedRows {
         tallies.merge(
                 row.content(),
                 new Tally(row, 1, 0),
-                (tally, unused) -> new Tally(tally.sample, tally.added + 1, tally.needed));
+                (tally, _) -> new Tally(tally.sample, tally.added + 1, tally.needed));
     }
 
     @Override

@@ -55,7 +55,7 @@ public final class UndoTransaction {
         }
         session.query("SET @quorate_time_zone = @@session.time_zone");
         session.query("SET SESSION time_zone = '+00:00'");
-        try (Cleanup unused = new Cleanup(session, "SET SESSION time_zone = @quorate_time_zone")) {
+        try (var _ = new Cleanup(session, "SET SESSION time_zone = @quorate_time_zone")) {
             RowState state = readMatchingRows();
             return new Checked(state.differenceFromAfter().isPresent(), state.balance());
         }

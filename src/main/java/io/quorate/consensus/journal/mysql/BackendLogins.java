@@ -138,7 +138,7 @@ final class BackendLogins {
 
     private synchronized void discard(Login login) {
         if (unclaimedLogins.remove(login)) {
-            var unused = login.result().thenAcceptAsync(BackendLogins::close, executor);
+            var _ = login.result().thenAcceptAsync(BackendLogins::close, executor);
         }
     }
 

@@ -41,7 +41,7 @@ final class SqliteLibrary {
         try {
             Files.createDirectories(directory);
             System.setProperty(TMPDIR_PROPERTY, directory.toString());
-            boolean unused = SQLiteJDBCLoader.initialize();
+            var _ = SQLiteJDBCLoader.initialize();
         } catch (Exception e) {
             LOG.info(
                     "The SQLite library cannot be loaded from {} ({}). Using the temporary directory",

@@ -125,7 +125,7 @@ final class BackendLoop implements Runnable {
         if (consecutiveFailures > 1) {
             Thread.sleep(RETRY_MILLIS);
         } else if (consecutiveFailures == 0 && !(queue.size() > 0 && election.holdsEpoch(System.nanoTime()))) {
-            boolean unused = wakeUpSignal.tryAcquire(
+            var _ = wakeUpSignal.tryAcquire(
                     forwarder.isAwaitingReply() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         wakeUpSignal.drainPermits();

@@ -222,7 +222,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
             message.answer().complete(null);
         } else {
             readBarriersByIndex
-                    .computeIfAbsent(message.index(), unused -> new ArrayList<>())
+                    .computeIfAbsent(message.index(), _ -> new ArrayList<>())
                     .add(message.answer());
         }
         return this;

@@ -282,7 +282,7 @@ final class PeerRouter {
         boolean isRecent = staleFilters
                 .computeIfAbsent(
                         header.from(),
-                        unused -> new StaleMessageFilter(settings.raft().electionTimeout()))
+                        _ -> new StaleMessageFilter(settings.raft().electionTimeout()))
                 .accept(header, nowNanos);
         if (isRecent) {
             senders.put(header.from(), new Sender(header.address(), header.incarnation()));
@@ -305,7 +305,7 @@ final class PeerRouter {
     private PeerLink link(NodeId node) {
         return Objects.requireNonNull(links.computeIfAbsent(
                 node,
-                unused -> new PeerLink(
+                _ -> new PeerLink(
                         settings.raft().electionTimeout().toNanos(),
                         settings.raft().heartbeat().toNanos())));
     }

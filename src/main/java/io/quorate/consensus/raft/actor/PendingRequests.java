@@ -86,14 +86,11 @@ final class PendingRequests {
 
     void complete(Output.ChangeAnswer answer) {
         withCallback(answer.requestNumber(), callback -> {
-            if (answer instanceof Output.ChangeAnswer.Failed failed) {
-                callback.failed(failed.reason(), failed.isOutcomeUnknown());
-            } else if (answer instanceof Output.ChangeAnswer.Deferred deferred) {
-                callback.failed(deferred.reason(), false);
-            } else if (answer instanceof Output.ChangeAnswer.Refused refused) {
-                callback.refused(refused.reason());
-            } else {
-                callback.done("");
+            switch (answer) {
+                case Output.ChangeAnswer.Failed failed -> callback.failed(failed.reason(), failed.isOutcomeUnknown());
+                case Output.ChangeAnswer.Deferred deferred -> callback.failed(deferred.reason(), false);
+                case Output.ChangeAnswer.Refused refused -> callback.refused(refused.reason());
+                default -> callback.done("");
             }
         });
     }

@@ -307,7 +307,7 @@ final class PeriodicTasks {
      */
     void recordInitialNodeList() {
         if (driver.isLeader() && isInitialNodeListUnrecorded()) {
-            var unused = propose(new LogCommand.NodeListApplied(driver.planner().nodeListText()));
+            var _ = propose(new LogCommand.NodeListApplied(driver.planner().nodeListText()));
         }
     }
 
@@ -342,7 +342,7 @@ final class PeriodicTasks {
         LOG.info("Raft membership change: {}", MembershipChangeText.of(change));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         forwarding.changeMembership(change, answer);
-        var unused = answer.whenComplete((ignored, e) -> {
+        var _ = answer.whenComplete((ignored, e) -> {
             // The future is completed on the RaftActor's thread, so this write is safe.
             isChangePending = false;
             if (e != null) {

@@ -227,29 +227,31 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
         if (!driver.router().accepts(message, now)) {
             return this;
         }
-        if (message.payload() instanceof Payload.Protocol protocol) {
-            if (periodicTasks.isCompetingBootstrap(protocol.message())) {
-                return this;
+        switch (message.payload()) {
+            case Payload.Protocol protocol -> {
+                if (periodicTasks.isCompetingBootstrap(protocol.message())) {
+                    return this;
+                }
+                if (protocol.message() instanceof SnapshotAck ack) {
+                    driver.snapshots().onAck(header.from(), ack, now);
+                }
+                driver.step(new Input.Received(header.from(), header.incarnation(), protocol.message()));
+                driver.sendSnapshotChunks();
             }
-            if (protocol.message() instanceof SnapshotAck ack) {
-                driver.snapshots().onAck(header.from(), ack, now);
+            case Payload.ForwardedProposal forwardedProposal -> {
+                forwardedProposals.add(forwarding.toLocalProposal(header.from(), forwardedProposal));
+                return scheduleFlush();
             }
-            driver.step(new Input.Received(header.from(), header.incarnation(), protocol.message()));
-            driver.sendSnapshotChunks();
-        } else if (message.payload() instanceof Payload.ForwardedProposal forwardedProposal) {
-            forwardedProposals.add(forwarding.toLocalProposal(header.from(), forwardedProposal));
-            return scheduleFlush();
-        } else if (message.payload() instanceof Payload.Hello hello) {
-            periodicTasks.onHello(header, hello);
-        } else if (message.payload() instanceof Payload.RemovalNotice notice) {
-            periodicTasks.onRemovalNotice(header, notice);
-        } else if (message.payload() instanceof Payload.MembershipReport membershipReport) {
-            driver.publishedState().publish(new MembershipView(Optional.of(membershipReport), now));
-        } else {
-            if (message.payload() instanceof Payload.ChangeRequest) {
-                periodicTasks.recordInitialNodeList();
+            case Payload.Hello hello -> periodicTasks.onHello(header, hello);
+            case Payload.RemovalNotice notice -> periodicTasks.onRemovalNotice(header, notice);
+            case Payload.MembershipReport membershipReport ->
+                driver.publishedState().publish(new MembershipView(Optional.of(membershipReport), now));
+            default -> {
+                if (message.payload() instanceof Payload.ChangeRequest) {
+                    periodicTasks.recordInitialNodeList();
+                }
+                forwarding.onMessage(header.from(), message.payload());
             }
-            forwarding.onMessage(header.from(), message.payload());
         }
         return continueUnlessFailed();
     }

@@ -39,7 +39,7 @@ final class ReachabilityTracker {
         memberSince.keySet().retainAll(members);
         List<ReachabilityChange> changes = new ArrayList<>();
         for (NodeId member : members) {
-            long trackedSince = memberSince.computeIfAbsent(member, unused -> nowNanos);
+            long trackedSince = memberSince.computeIfAbsent(member, _ -> nowNanos);
             long lastMessageAt = lastMessageTime.apply(member).orElse(trackedSince);
             boolean isUnreachable = nowNanos - lastMessageAt >= UNREACHABLE_AFTER.toNanos();
             Long outageStartedAt = unreachableSince.get(member);

@@ -114,7 +114,7 @@ final class SnapshotTransfers {
                 chunks.add(new OutgoingChunk(entry.getKey(), chunk));
             }
         }
-        return chunks;
+        return List.copyOf(chunks);
     }
 
     Optional<ChunkReceiver.Progress> onChunk(SnapshotChunk chunk) {

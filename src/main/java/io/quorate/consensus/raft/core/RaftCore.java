@@ -79,59 +79,29 @@ public final class RaftCore {
     }
 
     private void handleInput(Step step, Input input) {
-        if (input instanceof Input.Received received) {
-            receive(step, received.from(), received.incarnation(), received.message());
-        } else if (input instanceof Input.Tick) {
-            Ticks.onTick(step);
-        } else if (input instanceof Input.Propose propose) {
-            Proposals.onPropose(step, propose);
-        } else if (input instanceof Input.Persisted persisted) {
-            onPersisted(step, persisted.token());
-        } else if (input instanceof Input.Applied applied) {
-            Compaction.onApplied(step, applied.index());
-        } else if (input instanceof Input.ReadIndex read) {
-            if (step.isLeader()) {
-                Reads.onReadIndex(step, read.readId());
-            } else {
-                ForwardedReads.onReadIndex(step, read.readId());
+        switch (input) {
+            case Input.Received received -> receive(step, received.from(), received.incarnation(), received.message());
+            case Input.Tick _ -> Ticks.onTick(step);
+            case Input.Propose propose -> Proposals.onPropose(step, propose);
+            case Input.Persisted persisted -> onPersisted(step, persisted.token());
+            case Input.Applied applied -> Compaction.onApplied(step, applied.index());
+            case Input.ReadIndex read when step.isLeader() -> Reads.onReadIndex(step, read.readId());
+            case Input.ReadIndex read -> ForwardedReads.onReadIndex(step, read.readId());
+            case Input.SnapshotTaken taken -> Compaction.onSnapshotTaken(step, taken.snapshot());
+            case Input.SnapshotReceived received -> Snapshots.onReceived(step, received.snapshot());
+            case Input.SnapshotSendFailed failed -> Snapshots.onSendFailed(step, failed.to());
+            case Input.ChangeMembership change -> MembershipChanges.onChange(step, change);
+            case Input.Transfer transfer -> Transfers.onTransfer(step, transfer);
+            case Input.Bootstrap bootstrap -> onBootstrap(step, bootstrap.configuration());
+            case Input.Unreachable unreachable -> {
+                Replication.onUnreachable(step, unreachable.node());
+                Elections.onUnreachable(step, unreachable.node());
             }
-        } else {
-            handleInfrequentInput(step, input);
-        }
-    }
-
-    private void handleInfrequentInput(Step step, Input input) {
-        if (input instanceof Input.SnapshotTaken snapshotTaken) {
-            Compaction.onSnapshotTaken(step, snapshotTaken.snapshot());
-        } else if (input instanceof Input.SnapshotReceived received) {
-            Snapshots.onReceived(step, received.snapshot());
-        } else if (input instanceof Input.SnapshotSendFailed failed) {
-            Snapshots.onSendFailed(step, failed.to());
-        } else if (input instanceof Input.ChangeMembership change) {
-            MembershipChanges.onChange(step, change);
-        } else if (input instanceof Input.Transfer transfer) {
-            Transfers.onTransfer(step, transfer);
-        } else if (input instanceof Input.Bootstrap bootstrap) {
-            onBootstrap(step, bootstrap.configuration());
-        } else if (input instanceof Input.Unreachable unreachable) {
-            Replication.onUnreachable(step, unreachable.node());
-            Elections.onUnreachable(step, unreachable.node());
-        } else if (input instanceof Input.Abstain abstain) {
-            Transfers.onAbstain(step, abstain.durationNanos());
-        } else {
-            handleNotification(step, input);
-        }
-    }
-
-    private static void handleNotification(Step step, Input input) {
-        if (input instanceof Input.LogReportReceived received) {
-            Rollbacks.onReport(step, received.from(), received.report());
-        } else if (input instanceof Input.Rejoining) {
-            Rollbacks.beginRejoin(step);
-        } else if (input instanceof Input.IncarnationRenewed) {
-            Rollbacks.onIncarnationRenewed(step);
-        } else if (input instanceof Input.AvoidAsTransferTargets avoid) {
-            step.state.avoidedMembers = avoid.nodes();
+            case Input.Abstain abstain -> Transfers.onAbstain(step, abstain.durationNanos());
+            case Input.LogReportReceived received -> Rollbacks.onReport(step, received.from(), received.report());
+            case Input.Rejoining _ -> Rollbacks.beginRejoin(step);
+            case Input.IncarnationRenewed _ -> Rollbacks.onIncarnationRenewed(step);
+            case Input.AvoidAsTransferTargets avoid -> step.state.avoidedMembers = avoid.nodes();
         }
     }
 
@@ -140,24 +110,20 @@ public final class RaftCore {
             return;
         }
         Terms.observe(step, from, senderIncarnation, message);
-        if (message instanceof AppendRequest append) {
-            FollowerReplication.onAppend(step, from, append);
-        } else if (message instanceof AppendResponse response) {
-            Replication.onAppendResponse(step, from, senderIncarnation, response);
-        } else if (message instanceof VoteRequest request) {
-            Votes.onRequest(step, from, request);
-        } else if (message instanceof VoteResponse response) {
-            Elections.onVoteResponse(step, from, senderIncarnation, response);
-        } else if (message instanceof SnapshotChunk chunk) {
-            Snapshots.onChunk(step, from, chunk);
-        } else if (message instanceof SnapshotAck ack) {
-            Snapshots.onAck(step, from, senderIncarnation, ack);
-        } else if (message instanceof ReadIndexRequest request) {
-            Reads.onRequest(step, from, request);
-        } else if (message instanceof ReadIndexResponse response) {
-            ForwardedReads.onResponse(step, response);
-        } else if (message instanceof TimeoutNow timeout && timeout.term() == step.state.term()) {
-            Elections.onTimeoutNow(step, from, timeout.round());
+        switch (message) {
+            case AppendRequest append -> FollowerReplication.onAppend(step, from, append);
+            case AppendResponse response -> Replication.onAppendResponse(step, from, senderIncarnation, response);
+            case VoteRequest request -> Votes.onRequest(step, from, request);
+            case VoteResponse response -> Elections.onVoteResponse(step, from, senderIncarnation, response);
+            case SnapshotChunk chunk -> Snapshots.onChunk(step, from, chunk);
+            case SnapshotAck ack -> Snapshots.onAck(step, from, senderIncarnation, ack);
+            case ReadIndexRequest request -> Reads.onRequest(step, from, request);
+            case ReadIndexResponse response -> ForwardedReads.onResponse(step, response);
+            case TimeoutNow timeout -> {
+                if (timeout.term() == step.state.term()) {
+                    Elections.onTimeoutNow(step, from, timeout.round());
+                }
+            }
         }
     }
 

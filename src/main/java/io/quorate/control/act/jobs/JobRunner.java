@@ -106,10 +106,10 @@ public final class JobRunner {
         JobSchedule schedule = job.request().schedule().orElse(null);
         // A stopped job does not expire, so that it keeps its finding until an operator has seen the reason.
         if (schedule != null && job.hasMissedStartAt(now) && job.state() != JobState.STOPPED) {
-            var unused = log.propose(new JobChange.ExpireJob(job.id(), describeMiss(registry, job, schedule), now));
+            var _ = log.propose(new JobChange.ExpireJob(job.id(), describeMiss(registry, job, schedule), now));
         } else if (schedule != null && job.state() == JobState.SCHEDULED) {
             if (!now.isBefore(schedule.at())) {
-                var unused = log.propose(new JobChange.ReleaseJob(job.id(), now));
+                var _ = log.propose(new JobChange.ReleaseJob(job.id(), now));
             }
         } else {
             services.definitionOf(job.kind()).ifPresent(definition -> startWorkers(registry, job, definition));

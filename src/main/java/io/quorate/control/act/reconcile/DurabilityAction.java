@@ -116,32 +116,37 @@ final class DurabilityAction {
         boolean mayContinue = probe();
         while (mayContinue && isUndisturbed()) {
             DurabilityStep step = nextStep(earlier).orElse(null);
-            if (step == null) {
-                return;
-            } else if (step instanceof DurabilityStep.StoreRecord store) {
-                mayContinue = madeChanges.add(List.of(store)) && store(store.acknowledgers());
-            } else if (step instanceof DurabilityStep.RemoveRecord remove) {
-                mayContinue = commit(new MetadataChange.DeleteTag(remove.server(), Acknowledgers.TAG));
-            } else if (step instanceof DurabilityStep.StoreRole store) {
-                mayContinue = commit(new MetadataChange.PutTag(
-                        store.primary(), PrimaryRole.TAG, store.role().toTag()));
-            } else if (step instanceof DurabilityStep.Disconnect disconnect) {
-                disconnect(disconnect.replica(), disconnect.reason());
-                earlier = Optional.empty();
-                mayContinue = probe();
-            } else if (step instanceof ServerChange change) {
-                boolean isRepeated = !madeChanges.add(List.of(
-                        change.server(),
-                        change.steps().stream().map(Step::describe).toList()));
-                attempt(change, isRepeated);
-                // Findings compare the published probes with the record, which may change next.
-                probeNow.accept(new TreeSet<>(List.of(change.server(), primary)));
-                earlier = Optional.empty();
-                mayContinue = probe();
-            } else {
-                earlier = Optional.of(cluster);
-                services.tasks().sleep(PROBE_GAP);
-                mayContinue = probe();
+            switch (step) {
+                case DurabilityStep.StoreRecord store ->
+                    mayContinue = madeChanges.add(List.of(store)) && store(store.acknowledgers());
+                case DurabilityStep.RemoveRecord remove ->
+                    mayContinue = commit(new MetadataChange.DeleteTag(remove.server(), Acknowledgers.TAG));
+                case DurabilityStep.StoreRole store ->
+                    mayContinue = commit(new MetadataChange.PutTag(
+                            store.primary(), PrimaryRole.TAG, store.role().toTag()));
+                case DurabilityStep.Disconnect disconnect -> {
+                    disconnect(disconnect.replica(), disconnect.reason());
+                    earlier = Optional.empty();
+                    mayContinue = probe();
+                }
+                case ServerChange change -> {
+                    boolean isRepeated = !madeChanges.add(List.of(
+                            change.server(),
+                            change.steps().stream().map(Step::describe).toList()));
+                    attempt(change, isRepeated);
+                    // Findings compare the published probes with the record, which may change next.
+                    probeNow.accept(new TreeSet<>(List.of(change.server(), primary)));
+                    earlier = Optional.empty();
+                    mayContinue = probe();
+                }
+                case null -> {
+                    return;
+                }
+                default -> {
+                    earlier = Optional.of(cluster);
+                    services.tasks().sleep(PROBE_GAP);
+                    mayContinue = probe();
+                }
             }
         }
     }

@@ -103,8 +103,7 @@ final class IsolationAction {
                 return verdict == Verdict.MAKE_WRITABLE ? makeWritable(lock.id(), now) : verdict == Verdict.OBSOLETE;
             } finally {
                 // No need to wait: if the unlock is never committed, the lock expires.
-                var unused =
-                        services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
+                var _ = services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
             }
         }
     }

@@ -84,52 +84,62 @@ final class RepairActions {
         if (lease.rejectionReason().isPresent()) {
             return Duration.ZERO;
         }
-        if (repair instanceof ServerRepair.FenceRepair fence) {
-            new FenceAction(services, fence, lease, isUnreachable).run(memory);
-        } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
-            new UnfinishedFailoverAction(services, resolution, lease, isUnreachable).run(memory);
-        } else if (repair instanceof ServerRepair.FinishReconnect finish) {
-            reconnects.finishOrphanedReconnect(
-                    finish.replica(),
-                    finish.channel(),
-                    endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
-        } else if (repair instanceof ServerRepair.RestoreNetTimeout restore) {
-            restoreNetTimeout(restore.replica(), restore.tag(), lease);
-            return RESTORE_RETRY_INTERVAL;
-        } else if (repair instanceof ServerRepair.RestoreAcknowledger restore) {
-            new AcknowledgerAction(services, reconnects, durabilitySchedule, restore, lease).run(probeNow);
-            return RECONNECT_RETRY_INTERVAL;
-        } else if (repair instanceof ServerRepair.EndIsolationFence endFence) {
-            new IsolationAction(services, endFence, lease).run();
-        } else if (repair instanceof ServerRepair.Converge converge) {
-            return converge(converge, memory, lease);
-        } else if (repair instanceof ServerRepair.Commit commit) {
-            services.tasks().await(services.log().propose(commit.change()));
-        } else if (repair instanceof ServerRepair.ReadRestart read) {
-            return new RestartReader(services, read.server(), read.end()).run(probeNow);
-        } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
-            return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
-        } else if (repair instanceof ServerRepair.MaintainDurability maintain) {
-            new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease)
-                    .run(maintain.canWait(), probeNow);
-        } else if (repair instanceof ServerRepair.RepairReplication attempt) {
-            return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
-                    .attempt(attempt);
-        } else if (repair instanceof ServerRepair.StoreRepairProgress store) {
-            new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait).store(store.progress());
-        } else if (repair instanceof ServerRepair.ResumeRecovery resume) {
-            resumeRecovery.accept(resume.recovery());
-            return resume.retryDelay();
-        } else if (repair instanceof ServerRepair.FinishUndo finish) {
-            RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
-            return run(new ServerRepair.RemoveTag(finish.server(), PendingUndo.TAG), memory, lease);
-        } else if (repair instanceof ServerRepair.RemoveTag remove) {
-            services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
-        } else if (repair instanceof ServerRepair.RunOperation operation) {
-            runOperation(operation, memory, lease);
-            return operation.retryDelay();
-        } else {
-            throw new IllegalArgumentException("Internal error: no action for " + repair);
+        switch (repair) {
+            case ServerRepair.FenceRepair fence -> new FenceAction(services, fence, lease, isUnreachable).run(memory);
+            case ServerRepair.ResolveUnfinishedFailover resolution ->
+                new UnfinishedFailoverAction(services, resolution, lease, isUnreachable).run(memory);
+            case ServerRepair.FinishReconnect finish ->
+                reconnects.finishOrphanedReconnect(
+                        finish.replica(),
+                        finish.channel(),
+                        endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
+            case ServerRepair.RestoreNetTimeout restore -> {
+                restoreNetTimeout(restore.replica(), restore.tag(), lease);
+                return RESTORE_RETRY_INTERVAL;
+            }
+            case ServerRepair.RestoreAcknowledger restore -> {
+                new AcknowledgerAction(services, reconnects, durabilitySchedule, restore, lease).run(probeNow);
+                return RECONNECT_RETRY_INTERVAL;
+            }
+            case ServerRepair.EndIsolationFence endFence -> new IsolationAction(services, endFence, lease).run();
+            case ServerRepair.Converge converge -> {
+                return converge(converge, memory, lease);
+            }
+            case ServerRepair.Commit commit ->
+                services.tasks().await(services.log().propose(commit.change()));
+            case ServerRepair.ReadRestart read -> {
+                return new RestartReader(services, read.server(), read.end()).run(probeNow);
+            }
+            case ServerRepair.RejoinServer rejoin -> {
+                return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
+            }
+            case ServerRepair.MaintainDurability maintain ->
+                new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease)
+                        .run(maintain.canWait(), probeNow);
+            case ServerRepair.RepairReplication attempt -> {
+                return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
+                        .attempt(attempt);
+            }
+            case ServerRepair.StoreRepairProgress store ->
+                new ReplicationRepairAction(services, store.replica(), lease, this::runAndAwait)
+                        .store(store.progress());
+            case ServerRepair.ResumeRecovery resume -> {
+                resumeRecovery.accept(resume.recovery());
+                return resume.retryDelay();
+            }
+            case ServerRepair.FinishUndo finish -> {
+                RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
+                return run(new ServerRepair.RemoveTag(finish.server(), PendingUndo.TAG), memory, lease);
+            }
+            case ServerRepair.RemoveTag remove ->
+                services.tasks()
+                        .await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
+            case ServerRepair.RunOperation operation -> {
+                runOperation(operation, memory, lease);
+                return operation.retryDelay();
+            }
+            case ServerRepair.AfterGracePeriod _ ->
+                throw new IllegalArgumentException("Internal error: no action for " + repair);
         }
         return Duration.ZERO;
     }

@@ -38,6 +38,7 @@ public final class AnalysisChangelog {
     }
 
     /** Records the given diagnoses. Returns this instance if no code has changed. */
+    @SuppressWarnings("ReferenceEquality") // the map is copied at its first change
     public AnalysisChangelog updatedWith(Topology topology, List<Diagnosis> diagnoses, Instant now) {
         Map<InstanceKey, DiagnosisCode> codes = latest;
         List<Entry> updatedEntries = List.of();

@@ -69,6 +69,7 @@ public final class AnalysisMemory {
     }
 
     /** As {@link #updatedWith(Topology)}, with knowledge of the cluster from outside the topology. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged part is the same object
     public AnalysisMemory updatedWith(Topology topology, ClusterContext context) {
         Map<InstanceKey, IoThreadHistory> changedHistories = null;
         int historyCount = 0;

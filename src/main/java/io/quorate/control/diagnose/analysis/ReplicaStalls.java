@@ -59,6 +59,7 @@ final class ReplicaStalls {
      * Adds the topology's observations. Returns this instance if nothing has changed. The map is copied only on a
      * change, because usually only one server has a new observation.
      */
+    @SuppressWarnings("ReferenceEquality") // the map is copied at its first change
     ReplicaStalls updatedWith(Topology topology) {
         Map<InstanceKey, Position> updatedPositions = positions;
         int trackedCount = 0;

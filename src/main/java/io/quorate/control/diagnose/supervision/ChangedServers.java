@@ -147,6 +147,7 @@ final class ChangedServers {
     }
 
     /** Compared by identity: states share their unchanged parts, and most changes concern other parts. */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean hasChanged(Object before, Object after) {
         return before != after;
     }

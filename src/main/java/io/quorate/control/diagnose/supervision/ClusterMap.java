@@ -3,6 +3,7 @@ package io.quorate.control.diagnose.supervision;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +76,7 @@ final class ClusterMap {
                 newSources.add(source);
             }
         }
-        return newSources;
+        return Collections.unmodifiableSet(newSources);
     }
 
     Set<InstanceKey> otherSourcesOf(InstanceKey key) {

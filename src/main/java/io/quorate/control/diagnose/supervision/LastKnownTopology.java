@@ -361,7 +361,7 @@ public final class LastKnownTopology {
         return log.state().recoveries().involving(server).stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().isPresent())
-                .max(Comparator.comparing(RecoveryRecord::id))
+                .max(Comparator.comparingLong(RecoveryRecord::id))
                 .filter(recovery -> recovery.successor().equals(Optional.of(server)));
     }
 

@@ -252,7 +252,7 @@ public final class Supervisors {
         mailbox.execute(() -> {
             if (!monitoredServers.contains(key)) {
                 requestedServers.add(key);
-                var unused = reply.whenComplete((observation, failure) -> mailbox.execute(() -> endRequest(key)));
+                var _ = reply.whenComplete((observation, failure) -> mailbox.execute(() -> endRequest(key)));
             }
             probers.probe(key)
                     .whenComplete((observation, failure) -> mailbox.execute(() -> startMonitoring(

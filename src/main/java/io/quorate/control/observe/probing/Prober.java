@@ -150,8 +150,7 @@ public final class Prober {
             } else {
                 prober.probeTimer.start(delay, prober.onProbeDue);
             }
-            return Behaviors.receive(
-                    (unused, command) -> prober.onCommand(command), (unused, signal) -> prober.onSignal(signal));
+            return Behaviors.receive((_, command) -> prober.onCommand(command), (_, signal) -> prober.onSignal(signal));
         });
     }
 

@@ -5,6 +5,7 @@ final class Identity {
 
     private Identity() {}
 
+    @SuppressWarnings("ReferenceEquality")
     static boolean isSameObject(Object first, Object second) {
         return first == second;
     }

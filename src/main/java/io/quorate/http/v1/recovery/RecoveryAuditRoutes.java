@@ -122,7 +122,7 @@ public final class RecoveryAuditRoutes {
                         return policy(clusterName, clusterAlias).recoversIntermediate(clusterName, clusterAlias);
                     }
 
-                    /**
+                    /*
                      * Finds the current policy of a recovery's cluster. The alias is tried first, because the recorded
                      * cluster name is the address of the primary at that time, and the primary may have changed since.
                      */

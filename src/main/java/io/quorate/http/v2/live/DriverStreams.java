@@ -92,7 +92,7 @@ public final class DriverStreams {
         if (!ports.log().leadership().isLeader()) {
             throw new Rejected(ProblemCode.NO_LEADER, "only the leader streams a route", "Ask the other nodes.");
         }
-        var unused = current(alias);
+        var _ = current(alias);
         if (buffers.connectionCount() >= MAX_STREAMS) {
             throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MAX_STREAMS + " drivers are already connected");
         }

@@ -265,7 +265,7 @@ class RewindObstaclesIT {
                     test -> test.assertRewinds("SET binlog_transaction_compression = 1;"
                             + " UPDATE t SET note = REPEAT('x', 999); SET binlog_transaction_compression = 0")));
         }
-        return cases;
+        return List.copyOf(cases);
     }
 
     @ParameterizedTest

@@ -161,7 +161,7 @@ final class InProcessNodes implements AutoCloseable {
     void transferLeadershipTo(RaftNode<List<String>> target) {
         waitUntil("the target node is the leader", () -> {
             if (!target.holdsLeaderLease()) {
-                var unused = leader().transferLeadership(
+                var _ = leader().transferLeadership(
                                 Optional.of(target.settings().node()));
             }
             return target.holdsLeaderLease();

@@ -33,7 +33,7 @@ class LargeSnapshotIT {
                 InProcessNodes.propose(leader, WORD);
             }
             // On a busy machine, this request times out while 100 MB are stored, but the snapshot is still taken.
-            var unused = leader.takeSnapshot();
+            var _ = leader.takeSnapshot();
             InProcessNodes.waitUntil(
                     "the leader has compacted its log",
                     () -> leader.raftState().orElseThrow().log().firstIndex() > WORD_COUNT / 2);

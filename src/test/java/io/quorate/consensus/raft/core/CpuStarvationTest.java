@@ -112,7 +112,7 @@ class CpuStarvationTest {
     private List<Packet> drainInbox(ManualNode node) {
         while (!cluster.packetsInFlight.isEmpty()) {
             Packet packet = cluster.packetsInFlight.removeFirst();
-            inboxes.computeIfAbsent(packet.to(), unused -> new ArrayList<>()).add(packet);
+            inboxes.computeIfAbsent(packet.to(), _ -> new ArrayList<>()).add(packet);
         }
         List<Packet> packets = inboxes.remove(node.id);
         return packets == null ? List.of() : packets;

@@ -66,20 +66,23 @@ final class JournalEventCodec {
     }
 
     private static void putWrite(BinaryOut out, Write write) {
-        if (write instanceof Write.HardState hardState) {
-            out.putByte(HARD_STATE)
-                    .putLong(hardState.term())
-                    .putOptional(hardState.votedFor(), JournalEventCodec::putNode);
-        } else if (write instanceof Write.Splice splice) {
-            out.putByte(SPLICE).putLong(splice.from());
-            EntryCodec.putEntries(out, splice.entries());
-        } else if (write instanceof Write.Install install) {
-            out.putByte(INSTALL);
-            EntryCodec.putSnapshotMeta(out, install.snapshot());
-        } else {
-            Write.Compact compact = (Write.Compact) write;
-            out.putByte(COMPACT).putLong(compact.firstIndex());
-            EntryCodec.putSnapshotMeta(out, compact.snapshot());
+        switch (write) {
+            case Write.HardState hardState ->
+                out.putByte(HARD_STATE)
+                        .putLong(hardState.term())
+                        .putOptional(hardState.votedFor(), JournalEventCodec::putNode);
+            case Write.Splice splice -> {
+                out.putByte(SPLICE).putLong(splice.from());
+                EntryCodec.putEntries(out, splice.entries());
+            }
+            case Write.Install install -> {
+                out.putByte(INSTALL);
+                EntryCodec.putSnapshotMeta(out, install.snapshot());
+            }
+            case Write.Compact compact -> {
+                out.putByte(COMPACT).putLong(compact.firstIndex());
+                EntryCodec.putSnapshotMeta(out, compact.snapshot());
+            }
         }
     }
 

@@ -47,18 +47,18 @@ final class Replay {
     }
 
     private void apply(Write write, long sequenceNr) {
-        if (write instanceof Write.HardState hardState) {
-            require(hardState.term() >= term, "the term decreases from " + term + " to " + hardState.term());
-            term = hardState.term();
-            votedFor = hardState.votedFor();
-        } else if (write instanceof Write.Splice splice) {
-            splice(splice, sequenceNr);
-        } else if (write instanceof Write.Install install) {
-            install(install.snapshot());
-        } else {
-            Write.Compact compact = (Write.Compact) write;
-            snapshot = Optional.of(compact.snapshot());
-            dropBefore(compact.firstIndex());
+        switch (write) {
+            case Write.HardState hardState -> {
+                require(hardState.term() >= term, "the term decreases from " + term + " to " + hardState.term());
+                term = hardState.term();
+                votedFor = hardState.votedFor();
+            }
+            case Write.Splice splice -> splice(splice, sequenceNr);
+            case Write.Install install -> install(install.snapshot());
+            case Write.Compact compact -> {
+                snapshot = Optional.of(compact.snapshot());
+                dropBefore(compact.firstIndex());
+            }
         }
     }
 

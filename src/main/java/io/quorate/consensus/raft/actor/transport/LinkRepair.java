@@ -174,7 +174,7 @@ final class LinkRepair {
         ticks++;
         destinations.forEach((address, destination) -> {
             if (destination.address().hasGlobalScope()) {
-                check(address, links.computeIfAbsent(address, unused -> new Link(destination)));
+                check(address, links.computeIfAbsent(address, _ -> new Link(destination)));
             }
         });
     }

@@ -52,7 +52,7 @@ public final class PeerResolver extends AbstractActor {
     private void resolve(DnsProtocol.Resolve request) {
         ActorRef sender = getSender();
         ActorRef self = getSelf();
-        var unused = addresses
+        var _ = addresses
                 .resolve(request.name())
                 .thenAccept(resolvedAddresses -> sender.tell(reply(request.name(), resolvedAddresses), self));
     }

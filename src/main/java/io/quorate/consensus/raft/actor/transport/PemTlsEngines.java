@@ -45,7 +45,7 @@ public final class PemTlsEngines implements SSLEngineProvider {
         caCertificates = Path.of(tlsConfig.getString("authority"));
         loadedContext = new Reloading<>(List.of(certificate, privateKey, caCertificates), this::load);
         // Report an invalid certificate at startup instead of at the first connection.
-        SSLContext unused = context();
+        var _ = context();
     }
 
     @Override

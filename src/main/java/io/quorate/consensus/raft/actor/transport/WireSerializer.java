@@ -73,26 +73,30 @@ public final class WireSerializer extends SerializerWithStringManifest {
     }
 
     private static void putPayload(BinaryOut out, Payload payload) {
-        if (payload instanceof Payload.Protocol protocol && protocol.message() instanceof AppendRequest append) {
-            out.putByte(APPEND)
-                    .putLong(append.term())
-                    .putLong(append.prevIndex())
-                    .putLong(append.prevTerm())
-                    .putLong(append.commit())
-                    .putLong(append.round());
-            EntryCodec.putEntries(out, append.entries());
-        } else if (payload instanceof Payload.Protocol protocol && protocol.message() instanceof SnapshotChunk chunk) {
-            out.putByte(CHUNK).putLong(chunk.term());
-            EntryCodec.putSnapshotMeta(out, chunk.snapshot());
-            out.putLong(chunk.totalBytes())
-                    .putInt(chunk.checksum())
-                    .putLong(chunk.round())
-                    .putLong(chunk.offset())
-                    .putBytes(chunk.data());
-        } else if (payload instanceof Payload.ForwardedProposal forward) {
-            out.putByte(FORWARD).putText(forward.request().text()).putBytes(forward.data());
-        } else {
-            out.putByte(CONTROL).putByteArray(ControlCodec.encode(payload));
+        switch (payload) {
+            case Payload.Protocol protocol
+            when protocol.message() instanceof AppendRequest append -> {
+                out.putByte(APPEND)
+                        .putLong(append.term())
+                        .putLong(append.prevIndex())
+                        .putLong(append.prevTerm())
+                        .putLong(append.commit())
+                        .putLong(append.round());
+                EntryCodec.putEntries(out, append.entries());
+            }
+            case Payload.Protocol protocol
+            when protocol.message() instanceof SnapshotChunk chunk -> {
+                out.putByte(CHUNK).putLong(chunk.term());
+                EntryCodec.putSnapshotMeta(out, chunk.snapshot());
+                out.putLong(chunk.totalBytes())
+                        .putInt(chunk.checksum())
+                        .putLong(chunk.round())
+                        .putLong(chunk.offset())
+                        .putBytes(chunk.data());
+            }
+            case Payload.ForwardedProposal forward ->
+                out.putByte(FORWARD).putText(forward.request().text()).putBytes(forward.data());
+            default -> out.putByte(CONTROL).putByteArray(ControlCodec.encode(payload));
         }
     }
 

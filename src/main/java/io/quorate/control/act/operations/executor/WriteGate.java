@@ -203,7 +203,7 @@ public final class WriteGate {
 
     private static Decision checkOtherWriter(ServerGateway other, WriteRequirements.Proof proof, Tasks tasks) {
         boolean mustAnswer = proof == WriteRequirements.Proof.READ_ONLY;
-        try (ReplyTimeout unused = ReplyTimeout.watch(() -> List.of(other), REPLY_TIMEOUT, tasks)) {
+        try (ReplyTimeout _ = ReplyTimeout.watch(() -> List.of(other), REPLY_TIMEOUT, tasks)) {
             if (mustAnswer && !other.isSettled()) {
                 return new Unknown(other.key(), "an earlier statement may still make it writable");
             }

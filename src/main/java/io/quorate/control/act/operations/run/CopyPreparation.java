@@ -188,7 +188,7 @@ record CopyPreparation(
                     + "; a hook must restore the data and its GTID position");
         }
         // The next leader could not tell a finished copy from a server that someone else has attached.
-        var unused = tracker.recordPhase(Phase.ATTACHING);
+        var _ = tracker.recordPhase(Phase.ATTACHING);
         return Optional.empty();
     }
 

@@ -67,7 +67,7 @@ public final class Operations implements AutoCloseable {
             }
             runningOperations.add(newOperation);
         }
-        var unused = services.tasks()
+        var _ = services.tasks()
                 .fork(() -> new OperationRun(request, services, shared).run())
                 // Never retried, because it is unknown how far the operation got.
                 .exceptionally(failure -> new OperationReport.InterruptedRun(request.operation(), failure.toString()))

@@ -81,7 +81,7 @@ public final class FailedServerPing implements AutoCloseable {
      * {@code isReachable} waits less or not at all.
      */
     public void start() {
-        var unused = currentPing();
+        var _ = currentPing();
     }
 
     private synchronized CompletableFuture<Boolean> currentPing() {

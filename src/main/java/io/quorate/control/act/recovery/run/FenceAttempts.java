@@ -72,7 +72,7 @@ public final class FenceAttempts {
      * background.
      */
     public void fenceCandidate(RecoveryContext context, InstanceKey candidate, Plan fencingPlan) {
-        var unused = new StatusWriter(context.services().log(), context.tasks())
+        var _ = new StatusWriter(context.services().log(), context.tasks())
                 .commit(context.request().uid(), candidate, ServerStatus.Event.FENCE, candidateFenceMessage(candidate))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {

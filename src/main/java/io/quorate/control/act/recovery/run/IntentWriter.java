@@ -245,7 +245,7 @@ public final class IntentWriter {
                 request.uid(),
                 context.lease().epoch(),
                 summary,
-                Optional.of(intent).filter(unused -> isStored));
+                Optional.of(intent).filter(_ -> isStored));
         if (summary.successor().isEmpty() && latestProposal.equals(Optional.of(change))) {
             return;
         }

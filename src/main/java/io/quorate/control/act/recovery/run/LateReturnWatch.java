@@ -67,8 +67,7 @@ public final class LateReturnWatch implements AutoCloseable {
             if (isOldPrimaryWritable() && tryBeginFenceAttempt()) {
                 context.record("the primary came back too late: " + oldPrimaryKey + " is reachable again");
                 // A failed attempt is repeated by the next check.
-                var unused =
-                        new FenceAttempt(context.services(), setReadOnlyPlan, context.lease(), context::record).run();
+                var _ = new FenceAttempt(context.services(), setReadOnlyPlan, context.lease(), context::record).run();
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check whether {} is back; retrying", oldPrimaryKey, e);

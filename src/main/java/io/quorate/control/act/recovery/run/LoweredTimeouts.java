@@ -85,6 +85,6 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
 
     @Override
     public void markNetTimeoutRestored(InstanceKey replica) {
-        var unused = log.propose(new MetadataChange.DeleteTag(replica, OriginalNetTimeout.TAG));
+        var _ = log.propose(new MetadataChange.DeleteTag(replica, OriginalNetTimeout.TAG));
     }
 }

@@ -111,7 +111,7 @@ final class ManagedProxy {
 
     /** Queues work that reports its own failure. */
     void enqueue(Work work) {
-        var unused = submit(work);
+        var _ = submit(work);
     }
 
     /** Queues the work. The result is a sentence about its failure, or empty. */

@@ -54,7 +54,7 @@ final class PrimarySwitch implements RecoveryProxies {
     public List<String> findRisks() {
         Set<String> risks = new ConcurrentSkipListSet<>();
         // A proxy that does not answer is an obstacle.
-        var unused = runOnAll(
+        var _ = runOnAll(
                 Duration.ZERO, managed -> proxy -> proxy.risks().forEach(risk -> risks.add(managed.describe(risk))));
         return List.copyOf(risks);
     }

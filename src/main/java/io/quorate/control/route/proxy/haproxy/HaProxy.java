@@ -226,7 +226,7 @@ final class HaProxy implements Proxy {
         others.forEach(server -> commands.add(server.disableCommand()));
         commands.addAll(closeCommands(others));
         wanted.forEach(server -> commands.add(server.enableCommand()));
-        return commands;
+        return List.copyOf(commands);
     }
 
     @Override

@@ -120,9 +120,9 @@ public final class PrimaryPublisher implements AutoCloseable {
     private void subscribeAndSchedule() {
         subscriptions.add(log.onApplied(this::onApplied));
         subscriptions.add(log.onCurrentAndFutureLeadership(this::onLeadership));
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::republish, INITIAL_DELAY.toMillis(), REPUBLISH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedChangeCheck = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::updateChangedClustersIfLeader,
                 CHANGE_CHECK_INTERVAL.toMillis(),
                 CHANGE_CHECK_INTERVAL.toMillis(),
@@ -182,7 +182,7 @@ public final class PrimaryPublisher implements AutoCloseable {
 
     private void schedule(Duration delay, Runnable work) {
         try {
-            var unused = timer.schedule(() -> runLoggingFailure(work), delay.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> runLoggingFailure(work), delay.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("the node is stopping; primaries are no longer published");
         }

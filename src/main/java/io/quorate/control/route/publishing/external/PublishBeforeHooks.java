@@ -41,7 +41,7 @@ final class PublishBeforeHooks implements RecoveryServices.Hooks {
     public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
         if (POST_FAILOVER_HOOKS.contains(point)) {
             try {
-                boolean unused = publisher.awaitHealthyStores(PUBLISH_TIMEOUT);
+                var _ = publisher.awaitHealthyStores(PUBLISH_TIMEOUT);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -132,7 +132,7 @@ class WireSerializerTest {
 
     private boolean isRefused(byte[] bytes) {
         try {
-            Object unused = serializer.fromBinary(bytes, "raft");
+            var _ = serializer.fromBinary(bytes, "raft");
             return false;
         } catch (IllegalArgumentException e) {
             return true;

@@ -258,7 +258,7 @@ class ErrantExportIT {
         server.execute("INSERT INTO app.t VALUES (1, REPEAT('a', 15000000)), (2, REPEAT('b', 15000000))");
         AtomicInteger starts = new AtomicInteger();
 
-        Throwable unused =
+        Throwable _ =
                 catchThrowable(() -> gateway.binaryLogs().replay(BinlogCoordinates.binary(lastLog(), 4), event -> {
                     if (event.isFormatDescription() && starts.incrementAndGet() == 1) {
                         server.queryOne(

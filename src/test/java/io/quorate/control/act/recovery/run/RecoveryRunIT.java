@@ -246,7 +246,7 @@ class RecoveryRunIT {
     private static void assertAllReplicasFollow(SandboxServer successor, SandboxTopology servers) {
         successor.execute("INSERT INTO work.t (who) VALUES ('after')");
         for (SandboxServer replica : servers.replicas()) {
-            if (replica != successor && replica.replication().isRunning()) {
+            if (!replica.equals(successor) && replica.replication().isRunning()) {
                 assertThat(replica.replication().source()).contains(successor.key());
                 SandboxTopology.awaitCaughtUp(replica, successor, TIMEOUT);
                 assertThat(replica.queryOne("SELECT COUNT(*) FROM work.t"))

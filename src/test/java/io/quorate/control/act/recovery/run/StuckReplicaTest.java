@@ -249,7 +249,7 @@ class StuckReplicaTest {
         incident = incident(TWO_REPLICAS_WITH_BACKLOG);
         server("db2").blockSqlThread(cause);
         server("db3").blockSqlThread(cause);
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                 () -> {
                     Awaitility.await().until(() -> server(unblockedReplica).blockageCheckCount() > 2);
                     server(unblockedReplica).unblockSqlThread();
@@ -277,7 +277,7 @@ class StuckReplicaTest {
         incident = incident(TWO_REPLICAS_WITH_BACKLOG);
         server("db2").blockSqlThread(Blockage.APPLIER_WAITING);
         server("db3").blockSqlThread(Blockage.APPLIER_WAITING);
-        var unused = CompletableFuture.runAsync(
+        var _ = CompletableFuture.runAsync(
                 () -> {
                     Awaitility.await().until(() -> server("db3").blockageCheckCount() > 2);
                     incident.log.loseLeadership();

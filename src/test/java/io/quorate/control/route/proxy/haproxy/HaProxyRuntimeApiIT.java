@@ -82,6 +82,10 @@ class HaProxyRuntimeApiIT {
 
     @Test
     void aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt() throws Exception {
+        holdAndReleaseThroughAnotherNode();
+    }
+
+    private void holdAndReleaseThroughAnotherNode() throws Exception {
         proxy.route(route(first, second), ALLOWED);
         try (Socket early = connect(haproxy.writerAddress());
                 Socket earlyAtServer = first.accept()) {
@@ -246,14 +250,14 @@ class HaProxyRuntimeApiIT {
                 .replaceAll("setenv .*", ""));
 
         assertThat(proxy.risks()).hasSize(1);
-        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+        holdAndReleaseThroughAnotherNode();
     }
 
     @Test
     void holdsIfItCannotWriteItsStateFile() throws Exception {
         restartWith(text -> text.replace("quorate.state", "missing/quorate.state"));
 
-        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+        holdAndReleaseThroughAnotherNode();
         assertThat(proxy.risks()).hasSize(1);
     }
 
@@ -262,7 +266,7 @@ class HaProxyRuntimeApiIT {
         restartWith(text -> text.replace("listen shop_primary", "frontend shop_primary")
                 .replaceFirst("filter lua.quorate_hold", "$0\n default_backend shop_primary\nbackend shop_primary"));
 
-        aHeldConnectionReachesTheNewPrimaryAfterAnotherNodeReleasesIt();
+        holdAndReleaseThroughAnotherNode();
     }
 
     private void restartWith(UnaryOperator<String> change) throws IOException {

@@ -41,12 +41,12 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
         risks.add(erasure.server() + " has " + permit.describeIdentity() + ", and " + permit.describeGtids());
         if (erasure.needsEmptyServer()) {
             risks.add("it has no databases; its accounts are replaced by the donor's");
-            return risks;
+            return List.copyOf(risks);
         }
         if (erasure.isRewind()) {
             UniqueTransactions.of(facts).map(this::describeExport).ifPresent(risks::add);
             risks.addAll(describeRewind());
-            return risks;
+            return List.copyOf(risks);
         }
         if (erasure.copy().isPresent()) {
             risks.add(facts.databases().map(ErasurePreview::describe).orElse("its databases cannot be listed"));
@@ -56,7 +56,7 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
             risks.add("rows that were written without the binary log, or that "
                     + erasure.donor().orElseThrow() + " has since changed or deleted, are not saved");
         }
-        return risks;
+        return List.copyOf(risks);
     }
 
     private List<String> describeRewind() {

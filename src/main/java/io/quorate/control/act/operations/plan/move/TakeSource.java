@@ -97,10 +97,10 @@ public record TakeSource(InstanceKey replica) implements Operation {
 
     private PlanningResult planByGtid(Chain chain, PlanContext planContext) {
         return Checked.of(chain)
-                .check(unused -> MoveChecks.checkNotPurged(chain.replica(), chain.grandparent()))
-                .check(unused -> MoveChecks.checkNotPurged(
+                .check(_ -> MoveChecks.checkNotPurged(chain.replica(), chain.grandparent()))
+                .check(_ -> MoveChecks.checkNotPurged(
                         chain.source(), chain.replica().instance()))
-                .plan(unused -> withPrediction(
+                .plan(_ -> withPrediction(
                         chain,
                         Plan.of(
                                 gtidMoveStage(
@@ -116,11 +116,11 @@ public record TakeSource(InstanceKey replica) implements Operation {
 
     private PlanningResult checkAndPlanByCoordinates(Chain chain, PlanContext planContext) {
         return Checked.of(chain)
-                .check(unused -> MoveChecks.checkKeepsGtid(
+                .check(_ -> MoveChecks.checkKeepsGtid(
                         chain.replica(), chain.grandparent().key()))
-                .check(unused -> MoveChecks.checkKeepsGtid(chain.source(), replica))
-                .check(unused -> MoveChecks.checkReplicatingWithinLag(chain.replica(), planContext))
-                .plan(unused -> withPrediction(chain, planByCoordinates(chain, planContext)));
+                .check(_ -> MoveChecks.checkKeepsGtid(chain.source(), replica))
+                .check(_ -> MoveChecks.checkReplicatingWithinLag(chain.replica(), planContext))
+                .plan(_ -> withPrediction(chain, planByCoordinates(chain, planContext)));
     }
 
     private Plan planByCoordinates(Chain chain, PlanContext planContext) {

@@ -141,7 +141,7 @@ public final class AcknowledgerQuorum {
             doubts.add(failure.failed() + " had " + Plurals.of(unknownClients, "semi-sync client")
                     + " that Quorate does not monitor");
         }
-        return doubts;
+        return List.copyOf(doubts);
     }
 
     private Optional<String> doubtFromProbes(InstanceKey key) {

@@ -62,7 +62,7 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
 
     private static Comparator<Member> bestFirst(RelocationState state) {
         return Comparator.comparing((Member m) -> m.promotionRule().compareTo(PromotionRule.PREFER) > 0)
-                .thenComparing(m -> -state.topology().replicasOf(m.key()).size())
+                .thenComparingInt(m -> -state.topology().replicasOf(m.key()).size())
                 .thenComparing(Member::key);
     }
 

@@ -201,7 +201,7 @@ public final class InterruptedRecoveries {
                 && !TakeoverEvidence.wasPrimaryReadOnly(recovery.failure())) {
             RecoveryRecord first =
                     log.state().recoveries().attemptsUpTo(recovery).get(0);
-            var unused = log.propose(new MetadataChange.PutTag(
+            var _ = log.propose(new MetadataChange.PutTag(
                     recovery.failure().key(),
                     PendingUndo.TAG,
                     new PendingUndo(first.id(), first.startedAt(), /* needsSemiSync= */ false).toTag()));
@@ -234,10 +234,10 @@ public final class InterruptedRecoveries {
     /** Proposes the change that ends the recovery or its hooks. If the proposal is lost, a later check repeats it. */
     private void proposeEnd(RecoveryRecord recovery, List<String> steps, Change change, Instant now) {
         if (endProposedAt.put(recovery.uid(), now) == null && !steps.isEmpty()) {
-            var unused = log.propose(new RecordSteps(
+            var _ = log.propose(new RecordSteps(
                     recovery.uid(),
                     steps.stream().map(step -> new RecordSteps.Step(now, step)).toList()));
         }
-        var unused = log.propose(change);
+        var _ = log.propose(change);
     }
 }

@@ -90,7 +90,7 @@ public final class PostHooks {
         }
         // This leader does not come back to the hooks, and the old primary cannot rejoin while they are pending.
         CompleteHooks completion = new CompleteHooks(recovery.uid());
-        var unused = services.log()
+        var _ = services.log()
                 .propose(completion)
                 .exceptionallyCompose(lost -> services.log().propose(completion));
         return true;

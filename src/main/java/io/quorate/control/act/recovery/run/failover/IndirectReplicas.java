@@ -109,7 +109,7 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
         InstanceKey failed = state.failure.failed();
         RecoveryRecord takeover = context.services().log().state().recoveries().involving(failed).stream()
                 .filter(recovery -> recovery.isPlanned() && recovery.successor().equals(Optional.of(failed)))
-                .max(Comparator.comparing(RecoveryRecord::id))
+                .max(Comparator.comparingLong(RecoveryRecord::id))
                 .orElse(null);
         if (takeover == null) {
             return;
