@@ -83,7 +83,7 @@
     <test.tmp>${java.io.tmpdir}</test.tmp>
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. That holds for the
          simulations too. -->
-    <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
+    <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.options>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
     <test.tags>smoke</test.tags>
     <test.skipUnit>${skipTests}</test.skipUnit>

@@ -4,7 +4,7 @@
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <conversionRule conversionWord="escapedMessage" converterClass="io.quorate.app.process.EscapedMessage"/>
+  <conversionRule conversionWord="escapedMessage" class="io.quorate.app.process.EscapedMessage"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

@@ -34,6 +34,9 @@ public record NodeOptions(List<String> launchCommand, Map<String, String> settin
                 "-Xmx160m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                // As in bin/quorate. The JVM would otherwise print warnings, and wait if standard error is blocked.
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Dlogback.configurationFile="
                         + Path.of("src/main/resources/logback.xml").toAbsolutePath()));
         java.addAll(NodeClassPath.options());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -19,7 +20,9 @@ class SyslogAppenderTest {
     void sendsEachLineWithThePriorityOfItsLevel() throws IOException {
         try (DatagramSocket syslogDaemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             syslogDaemon.setSoTimeout(60_000);
-            Logger logger = new LoggerContext().getLogger("test");
+            LoggerContext context = new LoggerContext();
+            context.setMDCAdapter(new LogbackMDCAdapter());
+            Logger logger = context.getLogger("test");
             Runnable removeAppender = SyslogAppender.install(
                     logger, List.of("logger", "-d", "-n", "127.0.0.1", "-P", "" + syslogDaemon.getLocalPort()));
             logger.debug("hidden");

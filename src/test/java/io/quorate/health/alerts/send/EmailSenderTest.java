@@ -36,6 +36,7 @@ class EmailSenderTest {
     private static ServerSetup setup(String protocol) {
         ServerSetup setup = new ServerSetup(FreePort.allocate(), "127.0.0.1", protocol);
         setup.setServerStartupTimeout(60_000);
+        setup.setStartTlsEnabled(false);
         return setup;
     }
 
