@@ -67,8 +67,11 @@ final class JdbcFixture implements AutoCloseable {
             return "jdbc:" + scheme + "://" + server.key() + "/orders" + query(parameters);
         }
 
-        private static String query(String... parameters) {
-            return "?allowPublicKeyRetrieval=true&" + String.join("&", parameters);
+        /** MariaDB's driver requires TLS by default, which not every test server offers. */
+        private String query(String... parameters) {
+            String given = String.join("&", parameters);
+            String transport = this == MARIADB && !given.contains("sslMode=") ? noTls + "&" : "";
+            return "?allowPublicKeyRetrieval=true&" + transport + given;
         }
     }
 

@@ -74,7 +74,9 @@ class TarballIT {
                 String location = "://" + nodeUrls.replace("http://", "").replace(' ', ',') + "/shop?user=app";
                 assertThat(consumer.primaryPort(com.mysql.cj.jdbc.Driver.class, "jdbc:quorate:mysql" + location))
                         .isEqualTo(String.valueOf(primary.port()));
-                assertThat(consumer.primaryPort(org.mariadb.jdbc.Driver.class, "jdbc:quorate:mariadb" + location))
+                assertThat(consumer.primaryPort(
+                                org.mariadb.jdbc.Driver.class,
+                                "jdbc:quorate:mariadb" + location + "&sslMode=disable&allowPublicKeyRetrieval=true"))
                         .isEqualTo(String.valueOf(primary.port()));
 
                 tagAcrossALeaderChange(
