@@ -18,5 +18,11 @@ for directory in /run /tmp "$@"; do
 done
 chroot "$root" sh -c 'rm -f /usr/bin/mvn /usr/bin/javac /usr/lib/jvm/*/bin/javac /etc/hosts'
 printf '127.0.0.1 localhost %s\n' "$HOSTNAME" >"$root/etc/hosts"
+# The machine's JDK need not come from a package, but Quorate's package depends on one.
+if [[ -d $root/var/lib/dpkg/info ]]; then
+  printf '%s\n' '' 'Package: java-stub' 'Status: install ok installed' 'Version: 1' 'Architecture: all' 'Maintainer: none' \
+    'Description: stub' 'Provides: java-runtime-headless (= 25)' >>"$root/var/lib/dpkg/status"
+  : >"$root/var/lib/dpkg/info/java-stub.list"
+fi
 echo ready
 exec cat

@@ -20,14 +20,6 @@ class DebianPackageIT {
 
     private static final String INSTALL_COMMAND = "dpkg --no-triggers --install /tmp/quorate.deb";
 
-    /** The machine's JDK need not come from a package. */
-    private static final String INSTALL_JAVA_STUB = """
-            mkdir -p -m 755 /tmp/stub/DEBIAN
-            printf '%s\\n' 'Package: java-stub' 'Version: 1' 'Architecture: all' 'Maintainer: none' 'Description: stub' \\
-                'Provides: java-runtime-headless (= 25)' >/tmp/stub/DEBIAN/control
-            dpkg-deb --build /tmp/stub /tmp/stub.deb && dpkg --no-triggers --install /tmp/stub.deb
-            """;
-
     @Test
     void lintianReportsNothing() {
         Distribution.assumeInstalled("lintian");
@@ -51,7 +43,6 @@ class DebianPackageIT {
                         .start()) {
             PackagedService service = new PackagedService(root, "/lib/systemd/system/quorate.service");
             Files.copy(packageFile, root.file("/tmp/quorate.deb"));
-            root.run("root", INSTALL_JAVA_STUB);
             root.run("root", INSTALL_COMMAND);
             service.checkInstallation();
             // A configuration from an earlier release may name the hook by this path.
