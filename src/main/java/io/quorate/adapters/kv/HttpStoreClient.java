@@ -18,12 +18,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
-/**
- * A JSON-over-HTTP client for key-value stores. Calls block for a few seconds at most.
- *
- * <p>Uses {@link HttpURLConnection}: etcd ends error responses with HTTP trailers, which the JDK's {@code HttpClient}
- * cannot parse, so an expired token would look like a network failure.
- */
+/** A JSON-over-HTTP client for key-value stores. Calls block for a few seconds at most. */
 public final class HttpStoreClient {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
