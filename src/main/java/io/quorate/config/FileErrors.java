@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /** Reads text files, and describes file errors in words that an operator can act on. */
 public final class FileErrors {
@@ -19,10 +21,9 @@ public final class FileErrors {
         return "cannot use " + e.getFile() + ": " + (reason(e).equals(e.getFile()) ? "file system error" : reason(e));
     }
 
-    /** Reads the file as UTF-8, and removes the byte order mark that Windows editors add. */
+    /** Reads the file as UTF-8, or in the encoding of its byte order mark, which Windows programs write. */
     public static String readText(Path file) throws IOException {
-        String text = Files.readString(file);
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return new YamlUnicodeReader(new ByteArrayInputStream(Files.readAllBytes(file))).readAllAsString();
     }
 
     static String reason(Exception e) {

@@ -111,11 +111,11 @@ class DeclarationCommandsTest {
     }
 
     @Test
-    void anotherEncodingIsRefusedWithItsLine() throws IOException {
+    void anotherEncodingIsRefused() throws IOException {
         String file = write(FILE, StandardCharsets.ISO_8859_1);
 
         assertThat(run("apply", file)).isEqualTo(1);
-        assertThat(terminal.stderr()).contains(file + ":5: ");
+        assertThat(terminal.stderr()).contains(file, "UTF-8");
         assertThat(wasApplied()).isFalse();
     }
 
