@@ -17,6 +17,7 @@ public final class Checks {
             NodeChecks::check,
             AlertChecks::check,
             HttpChecks::check,
+            ProtectionChecks::check,
             PatternChecks::check);
 
     private final Configuration configuration;

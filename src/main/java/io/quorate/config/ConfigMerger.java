@@ -69,7 +69,7 @@ final class ConfigMerger {
         valuesByCanonicalKey.forEach(this::resolveAliases);
     }
 
-    /** If a file has the same key twice, the last value is used, as in orchestrator and ham4db. */
+    /** A key with two values is an error, because the one that is dropped may be a protection. */
     private List<SourceFile.Entry> lastEntryPerKey(SourceFile file) {
         Map<String, SourceFile.Entry> lastEntries = new LinkedHashMap<>();
         for (SourceFile.Entry entry : file.entries()) {
@@ -80,10 +80,14 @@ final class ConfigMerger {
                     Catalogue.findIgnoringCase(entry.name()).map(Key::name).orElse(entry.name());
             SourceFile.Entry earlier = lastEntries.put(name, entry);
             if (earlier != null) {
-                findings.warning(
-                        Optional.of(earlier.location()),
-                        name,
-                        name + " is given again at line " + entry.location().line() + "; the last value is used");
+                Optional<ConfigLocation> location = Optional.of(earlier.location());
+                String repetition =
+                        name + " is given again at line " + entry.location().line();
+                if (earlier.value().equals(entry.value())) {
+                    findings.warning(location, name, repetition);
+                } else {
+                    findings.error(location, name, repetition + " with another value; keep only one");
+                }
             }
         }
         return List.copyOf(lastEntries.values());
@@ -99,13 +103,7 @@ final class ConfigMerger {
         Optional<ConfigLocation> location = Optional.of(entry.location());
         Optional<Key<?>> knownKey = Catalogue.findIgnoringCase(name);
         if (knownKey.isEmpty()) {
-            findings.warning(
-                    location,
-                    name,
-                    "unknown key " + name
-                            + nearestKey(name)
-                                    .map(suggestion -> "; did you mean " + suggestion + "?")
-                                    .orElse("; it has no effect"));
+            reportUnknownKey(name, location);
             return knownKey;
         }
         Key<?> key = knownKey.get();
@@ -121,6 +119,20 @@ final class ConfigMerger {
                 .ifPresent(canonicalKey ->
                         findings.note(location, canonicalKey, key.name() + " is an alias of " + canonicalKey));
         return knownKey;
+    }
+
+    /** A misspelling is an error, because its setting was asked for. Other unknown keys may belong to other programs. */
+    private void reportUnknownKey(String name, Optional<ConfigLocation> location) {
+        Optional<String> intendedKey =
+                nearestKey(name).filter(key -> !(Catalogue.get(key).status() instanceof Status.NoEffect));
+        if (intendedKey.isPresent()) {
+            findings.error(
+                    location,
+                    name,
+                    "unknown key " + name + "; did you mean " + intendedKey.get() + "? Otherwise remove it");
+        } else {
+            findings.warning(location, name, "unknown key " + name + "; it has no effect");
+        }
     }
 
     private Optional<ConfiguredValue> read(Key<?> key, SourceFile.Entry entry) {

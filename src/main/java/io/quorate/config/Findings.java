@@ -39,10 +39,6 @@ final class Findings {
         add(Severity.ERROR, Optional.of(location), Optional.empty(), message);
     }
 
-    void warning(Optional<ConfigLocation> location, String message) {
-        add(Severity.WARNING, location, Optional.empty(), message);
-    }
-
     /** Whether the key already has an error, so that rules on several keys can skip it. */
     boolean hasError(String key) {
         return keysWithErrors.contains(key);

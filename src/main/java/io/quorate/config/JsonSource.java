@@ -28,6 +28,7 @@ final class JsonSource {
                     .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
                     .build())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
             .build();
 
     private final Path file;
@@ -52,7 +53,9 @@ final class JsonSource {
 
     private Optional<String> textOf(Path resolvedPath) {
         try {
-            return Optional.of(FileErrors.readText(resolvedPath));
+            String text = FileErrors.readText(resolvedPath);
+            // A syntax error would quote such text, in which secrets cannot be found and masked.
+            return text.contains("\0") ? reportUnreadable("is not UTF-8 text") : Optional.of(text);
         } catch (NoSuchFileException e) {
             return reportUnreadable("does not exist");
         } catch (CharacterCodingException e) {
@@ -80,8 +83,7 @@ final class JsonSource {
                 return false;
             }
             readEntries(parser);
-            warnAboutTrailingText(parser);
-            return true;
+            return requireEnd(parser);
         } catch (JsonProcessingException e) {
             SyntaxError error = SyntaxError.of(e, text);
             findings.fileError(new ConfigLocation(file, error.line()), error.message());
@@ -100,7 +102,7 @@ final class JsonSource {
         }
     }
 
-    private void warnAboutTrailingText(JsonParser parser) {
+    private boolean requireEnd(JsonParser parser) {
         int line = parser.currentTokenLocation().getLineNr();
         boolean isAtEnd;
         try {
@@ -109,9 +111,10 @@ final class JsonSource {
             isAtEnd = false;
         }
         if (!isAtEnd) {
-            findings.warning(
-                    Optional.of(new ConfigLocation(file, line)),
-                    "the text after the end of the JSON object is ignored");
+            findings.fileError(
+                    new ConfigLocation(file, line),
+                    "the JSON object ends here, but more text follows; remove this } or that text");
         }
+        return isAtEnd;
     }
 }

@@ -48,30 +48,29 @@ final class RecoveryChecks {
     }
 
     /**
-     * Warns about keys that have no effect without another key, because an operator who sets such a key expects it to
-     * work.
+     * A key that has no effect without another key is an error, because an operator who sets it relies on it.
      */
     private static void checkPrerequisites(Configuration config, Checks checks) {
         if (!ClassificationKeys.detectsDataCenters(config)) {
-            warnIfPrerequisiteMissing(
+            requirePrerequisite(
                     config,
                     checks,
                     RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER,
                     ClassificationKeys.DETECT_DATA_CENTER_QUERY,
                     ClassificationKeys.DATA_CENTER_PATTERN);
         }
-        warnIfPrerequisiteMissing(
+        requirePrerequisite(
                 config,
                 checks,
                 RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER,
                 ClassificationKeys.DETECT_REGION_QUERY,
                 ClassificationKeys.REGION_PATTERN);
-        warnIfPrerequisiteMissing(
+        requirePrerequisite(
                 config,
                 checks,
                 RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                 ClassificationKeys.DETECT_SEMI_SYNC_ENFORCED_QUERY);
-        warnIfPrerequisiteMissing(
+        requirePrerequisite(
                 config,
                 checks,
                 RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS,
@@ -80,15 +79,16 @@ final class RecoveryChecks {
 
     @SafeVarargs
     @SuppressWarnings("varargs") // the array is only read
-    private static void warnIfPrerequisiteMissing(
+    private static void requirePrerequisite(
             Configuration config, Checks checks, Key<Boolean> key, Key<String>... prerequisites) {
         if (config.get(key)
                 && Arrays.stream(prerequisites)
                         .allMatch(prerequisite -> config.get(prerequisite).isEmpty())) {
-            checks.warn(
+            checks.error(
                     key,
                     key + " has no effect without "
-                            + Arrays.stream(prerequisites).map(Key::name).collect(Collectors.joining(" or ")),
+                            + Arrays.stream(prerequisites).map(Key::name).collect(Collectors.joining(" or "))
+                            + "; set that, or remove " + key,
                     prerequisites);
         }
     }

@@ -3,13 +3,10 @@ package io.quorate.config;
 import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.ProcessKeys;
-import io.quorate.config.keys.PublishingKeys;
 import io.quorate.config.keys.RaftKeys;
-import io.quorate.config.keys.TopologyKeys;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** Warns about unprotected ports, and about protections that are configured but have no effect. */
+/** Warns about unprotected ports and weak protections. */
 public final class SecurityChecks {
 
     private final Configuration config;
@@ -30,7 +27,6 @@ public final class SecurityChecks {
         checks.checkHttpPort();
         checks.checkAllowedOrigins();
         checks.checkRaftTls();
-        checks.checkOutgoingTls();
         return checks.findings.sorted();
     }
 
@@ -42,41 +38,15 @@ public final class SecurityChecks {
         boolean hasUser = !config.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty();
         boolean hasPassword =
                 !config.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal().isEmpty();
-        if (isAuthenticationMethodOneOf("", "none") && (hasUser || hasPassword)) {
-            warn(
-                    hasUser ? HttpSecurityKeys.HTTP_AUTH_USER : HttpSecurityKeys.HTTP_AUTH_PASSWORD,
-                    "has no effect, and the node asks for no password; set AuthenticationMethod to \"basic\"");
-        }
         if (isAuthenticationMethodOneOf("basic", "multi", "token") && hasUser && !hasPassword) {
             warn(
                     HttpSecurityKeys.HTTP_AUTH_PASSWORD,
                     "is empty, so the user name alone grants write access; set a password");
         }
-        boolean allowsAllUsers = config.get(HttpSecurityKeys.POWER_AUTH_USERS).contains("*");
-        boolean hasGroups = !config.get(HttpSecurityKeys.POWER_AUTH_GROUPS).isEmpty();
-        if (!isAuthenticationMethodOneOf("proxy") && (!allowsAllUsers || hasGroups)) {
-            warn(
-                    hasGroups ? HttpSecurityKeys.POWER_AUTH_GROUPS : HttpSecurityKeys.POWER_AUTH_USERS,
-                    "restricts nothing unless AuthenticationMethod is \"proxy\"");
-        } else if (allowsAllUsers && hasGroups) {
-            warn(
-                    HttpSecurityKeys.POWER_AUTH_GROUPS,
-                    "restricts nothing while PowerAuthUsers contains \"*\"; set PowerAuthUsers to []");
-        }
     }
 
     private void checkHttps() {
         if (!config.get(HttpSecurityKeys.USE_SSL)) {
-            if (config.get(HttpSecurityKeys.USE_MUTUAL_TLS)) {
-                warn(
-                        HttpSecurityKeys.USE_MUTUAL_TLS,
-                        "has no effect: the node serves plain HTTP and checks no certificate; set UseSSL");
-            } else {
-                warnIfSet(
-                        "is set, but the node serves plain HTTP; set UseSSL",
-                        HttpSecurityKeys.SSL_CERT_FILE,
-                        HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
-            }
             return;
         }
         if (config.get(HttpSecurityKeys.USE_MUTUAL_TLS)
@@ -84,12 +54,6 @@ public final class SecurityChecks {
             warn(
                     HttpSecurityKeys.SSL_CA_FILE,
                     "is not set, so UseMutualTLS accepts every CA that Java trusts; set it to your own CA file");
-        }
-        if (!config.get(HttpSecurityKeys.USE_MUTUAL_TLS)
-                && !config.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
-            warn(
-                    HttpSecurityKeys.SSL_VALID_OUS,
-                    "has no effect: the node checks no client certificate; set UseMutualTLS");
         }
         if (config.get(HttpSecurityKeys.SSL_SKIP_VERIFY)) {
             warn(
@@ -143,11 +107,6 @@ public final class SecurityChecks {
         if (!config.get(RaftKeys.RAFT_ENABLED) || config.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return;
         }
-        warnIfSet(
-                "has no effect; set RaftTLSEnabled",
-                RaftKeys.RAFT_TLS_CERT_FILE,
-                RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE,
-                RaftKeys.RAFT_TLS_CA_FILE);
         if (!isLoopback(config.get(RaftKeys.RAFT_BIND))) {
             warn(
                     RaftKeys.RAFT_BIND,
@@ -156,35 +115,8 @@ public final class SecurityChecks {
         }
     }
 
-    private void checkOutgoingTls() {
-        if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)
-                && !config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)) {
-            warnIfSet(
-                    "has no effect; set MySQLTopologyUseMutualTLS",
-                    TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE,
-                    TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE);
-        }
-        if (!config.get(PublishingKeys.CONSUL_SCHEME).equals("https")
-                && !config.get(PublishingKeys.CONSUL_ADDRESS).startsWith("https://")) {
-            warnIfSet("has no effect; set ConsulScheme to \"https\"", PublishingKeys.CONSUL_CA_FILE);
-        }
-        if (!config.get(PublishingKeys.ETCD_ADDRESS).contains("https://")) {
-            warnIfSet(
-                    "has no effect; write EtcdAddress with https://",
-                    PublishingKeys.ETCD_CA_FILE,
-                    PublishingKeys.ETCD_CERT_FILE);
-        }
-    }
-
     private static boolean isLoopback(String address) {
         return NodeAddress.parse(address, 0).filter(NodeAddress::isLoopback).isPresent();
-    }
-
-    private void warnIfSet(String problem, Key<?>... keys) {
-        Stream.of(keys)
-                .filter(key -> !config.get(key).equals(key.defaultValue()))
-                .findFirst()
-                .ifPresent(key -> warn(key, problem));
     }
 
     private void warn(Key<?> key, String problem) {

@@ -66,11 +66,6 @@ final class Substitution {
         this.environment = environment;
     }
 
-    /** Whether the text contains a placeholder. */
-    static boolean containsPlaceholder(String text) {
-        return PLACEHOLDER.matcher(text).find();
-    }
-
     Outcome apply(String text, Rule rule) {
         Matcher placeholders = PLACEHOLDER.matcher(text);
         StringBuilder result = new StringBuilder();

@@ -32,6 +32,7 @@ record SyntaxError(int line, String message) {
 
     /** Maps a fragment of the parser's message to advice for the user. The first match is used. */
     private static final List<Hint> HINTS = List.of(
+            new Hint("Duplicate field", "this name is given twice in one object; keep only one"),
             new Hint("end-of-input", "the file ends too early: a closing quote, ] or } is missing"),
             new Hint("CTRL-CHAR", "a string cannot span lines: its closing quote is missing"),
             new Hint("character escape", "a backslash in a string must be doubled, as in \"db\\\\.example\\\\.com\""),

@@ -6,10 +6,12 @@ import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.KeyType;
 import io.quorate.model.Secret;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -124,16 +126,13 @@ final class ValueReader {
                 return Optional.empty();
             }
             String text = substituted.get();
-            // A placeholder can only be written in a string, so a string with a placeholder may be converted to a
-            // number or boolean. Any other quoted number or boolean is an error.
-            boolean mayConvert = Substitution.containsPlaceholder(rawText);
             return switch (key.type()) {
                 case TEXT -> Optional.of(text);
                 case SECRET -> Optional.of(Secret.of(text));
                 case PATTERN -> validatePattern(text, rawText) ? Optional.of(text) : Optional.empty();
                 case WORD -> word(text);
-                case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
-                case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
+                case FLAG -> flag(text);
+                case INTEGER, NUMBER -> parseNumber(text);
                 case TEXTS,
                         COMMANDS,
                         PATTERNS,
@@ -156,7 +155,7 @@ final class ValueReader {
         }
 
         private Optional<Object> flag(String text) {
-            return switch (text.strip()) {
+            return switch (text.strip().toLowerCase(Locale.ROOT)) {
                 case "true" -> Optional.of(true);
                 case "false" -> Optional.of(false);
                 default -> reportInvalidValue();
@@ -165,7 +164,7 @@ final class ValueReader {
 
         private Optional<Object> parseNumber(String text) {
             try {
-                return number(Double.parseDouble(text.strip()));
+                return number(new BigDecimal(text.strip()).doubleValue());
             } catch (NumberFormatException e) {
                 return reportInvalidValue();
             }

@@ -34,24 +34,23 @@ class CheckConfigTest {
 
     @Test
     void warningsAloneExitWith0() {
-        files.write("a.json", "{\"Debugg\": true, " + VALID_SETTINGS + "}");
+        files.write("a.json", "{\"Inventory\": true, " + VALID_SETTINGS + "}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.configEnvironment());
         assertThat(report.exitCode()).isZero();
         assertThat(report.text().lines())
                 .containsExactly(
-                        "a.json:1: warning: unknown key Debugg; did you mean Debug?", "a.json: no errors, 1 warning");
+                        "a.json:1: warning: unknown key Inventory; it has no effect", "a.json: no errors, 1 warning");
     }
 
     @Test
     void listsAllErrorsInFileOrderAndExitsWith1() {
-        files.write("a.json", "{\n\"Debug\": 1,\n\"InstancePollSeconds\": \"5\",\n\"RaftEnabled\": true\n}");
+        files.write("a.json", "{\n\"Debug\": 1,\n\"InstancePollSeconds\": \"five\",\n\"RaftEnabled\": true\n}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.configEnvironment());
         assertThat(report.exitCode()).isEqualTo(1);
         assertThat(report.text().lines().toList())
                 .startsWith(
-                        "a.json:2: error: Debug is 1; expected true or false, without quotes",
-                        "a.json:3: error: InstancePollSeconds is \"5\"; expected a whole number of 1 or more, without"
-                                + " quotes")
+                        "a.json:2: error: Debug is 1; expected true or false",
+                        "a.json:3: error: InstancePollSeconds is \"five\"; expected a whole number of 1 or more")
                 .anyMatch(line -> line.startsWith("a.json:4: error: RaftDataDir is not set"))
                 .endsWith("a.json: 3 errors, no warnings");
     }

@@ -125,16 +125,16 @@ class ChecksTest {
     }
 
     @Test
-    void warnsOfASettingThatHasNoEffectWithoutAnotherSetting() {
-        assertThat(files.warnings("{\"PreventCrossDataCenterMasterFailover\": true}"))
+    void reportsASettingThatHasNoEffectWithoutAnotherSetting() {
+        assertThat(files.errors("{\"PreventCrossDataCenterMasterFailover\": true}"))
                 .singleElement()
                 .asString()
                 .contains("PreventCrossDataCenterMasterFailover has no effect without DetectDataCenterQuery or"
                         + " DataCenterPattern");
-        assertThat(files.warnings(
+        assertThat(files.errors(
                         "{\"PreventCrossDataCenterMasterFailover\": true, \"DataCenterPattern\": \"-([a-z]+)$\"}"))
                 .isEmpty();
-        assertThat(files.warnings("{\"RecoverLockedSemiSyncMaster\": true}")).hasSize(1);
+        assertThat(files.errors("{\"RecoverLockedSemiSyncMaster\": true}")).hasSize(1);
         assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true}")).hasSize(1);
         assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true, \"WriteProbeSeconds\": 2}"))
                 .isEmpty();

@@ -121,19 +121,18 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void lastDuplicateKeyWins() {
+    void aKeyWithTwoValuesIsAnError() {
         String text = "{\n\"ListenAddress\": \":1\",\n\"listenaddress\": \":2\"\n}";
-        assertThat(files.loadValid(text).get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":2");
-        assertThat(files.warnings(text))
-                .first()
-                .asString()
-                .isEqualTo("a.json:2: warning: ListenAddress is given again at line 3; the last value is used");
+        assertThat(files.errors(text))
+                .containsExactly(
+                        "a.json:2: error: ListenAddress is given again at line 3 with another value; keep only one");
     }
 
     @Test
-    void anUnknownKeyGivesAWarningThatSuggestsASimilarKey() {
-        assertThat(files.warnings("{\n  \"InstancePolSecond\": 5\n}"))
-                .containsExactly("a.json:2: warning: unknown key InstancePolSecond; did you mean InstancePollSeconds?");
+    void anUnknownKeyIsAnErrorOnlyIfItResemblesAKnownKey() {
+        assertThat(files.errors("{\n  \"InstancePolSecond\": 5\n}"))
+                .containsExactly(
+                        "a.json:2: error: unknown key InstancePolSecond; did you mean InstancePollSeconds? Otherwise remove it");
         assertThat(files.warnings("{\"Zzzzzzzz\": 5}"))
                 .containsExactly("a.json:1: warning: unknown key Zzzzzzzz; it has no effect");
     }
@@ -174,21 +173,12 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void warnsOfTextAfterTheJsonObject() {
-        assertThat(files.warnings("{\"Debug\": true}\n{\"Debug\": false}"))
-                .singleElement()
-                .asString()
-                .contains("text after the end of the JSON object");
-    }
-
-    @Test
     void typeErrorNamesTheFileLineKeyValueAndExpectedType() {
         assertThat(files.errors("{\n\n  \"InstancePollSeconds\": \"five\"\n}"))
                 .containsExactly(
-                        "a.json:3: error: InstancePollSeconds is \"five\"; expected a whole number of 1 or more,"
-                                + " without quotes");
-        assertThat(files.errors("{\"ReadOnly\": \"true\"}"))
-                .containsExactly("a.json:1: error: ReadOnly is \"true\"; expected true or false, without quotes");
+                        "a.json:3: error: InstancePollSeconds is \"five\"; expected a whole number of 1 or more");
+        assertThat(files.errors("{\"ReadOnly\": \"yes\"}"))
+                .containsExactly("a.json:1: error: ReadOnly is \"yes\"; expected true or false");
         assertThat(files.errors("{\"InstancePollSeconds\": 1.5}"))
                 .singleElement()
                 .asString()

@@ -55,15 +55,15 @@ class MappingTest {
 
     @Test
     void eachConstraintOnTheSuccessorHasItsOwnKey() {
-        assertThat(policy("{\"PreventCrossDataCenterMasterFailover\": true}")
+        assertThat(policy("{\"PreventCrossDataCenterMasterFailover\": true, \"DataCenterPattern\": \"-(.*)\"}")
                         .constraints()
                         .requiresSameDataCenter())
                 .isTrue();
-        assertThat(policy("{\"PreventCrossRegionMasterFailover\": true}")
+        assertThat(policy("{\"PreventCrossRegionMasterFailover\": true, \"RegionPattern\": \"-(.*)\"}")
                         .constraints()
                         .requiresSameRegion())
                 .isTrue();
-        assertThat(policy("{\"PreventCrossRegionMasterFailover\": true}")
+        assertThat(policy("{\"PreventCrossRegionMasterFailover\": true, \"RegionPattern\": \"-(.*)\"}")
                         .constraints()
                         .requiresSameDataCenter())
                 .isFalse();

@@ -60,7 +60,7 @@ class ReconfigurationTest {
     @Test
     void deletedKeyRevertsToItsDefault() {
         Configuration runningConfiguration =
-                files.loadValid("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\"]}");
+                files.loadValid("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\", \"*\"]}");
         Accepted outcome = reloadExpectingAcceptance(runningConfiguration, "{}");
         assertThat(outcome.appliedKeys()).containsExactlyInAnyOrder("UnseenInstanceForgetHours", "PowerAuthUsers");
         assertThat(outcome.next().get(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS))

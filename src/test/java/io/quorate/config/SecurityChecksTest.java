@@ -31,16 +31,10 @@ class SecurityChecksTest {
             ''                   | "ListenAddress": ":3000", $TLS, $MUTUAL, "SSLCAFile": "ca"
             ''                   | $RAFT
             ''                   | $RAFT, "RaftBind": "10.0.0.1", "RaftTLSEnabled": true, $TLS, "SSLCAFile": "ca"
-            UseMutualTLS         | $MUTUAL
             SSLCAFile            | $TLS, $MUTUAL
-            SSLValidOUs          | $TLS, "SSLValidOUs": ["dba"]
-            SSLCertFile          | "SSLCertFile": "c"
             SSLSkipVerify        | $TLS, "SSLSkipVerify": true
-            HTTPAuthUser         | "HTTPAuthUser": "u"
             HTTPAuthPassword     | "AuthenticationMethod": "basic", "HTTPAuthUser": "u"
             HTTPAuthPassword     | "AuthenticationMethod": "token", "HTTPAuthUser": "u"
-            PowerAuthUsers       | "PowerAuthUsers": ["ann"]
-            PowerAuthGroups      | "AuthenticationMethod": "proxy", "PowerAuthGroups": ["dba"]
             ListenAddress        | "ListenAddress": ":3000"
             ListenAddress        | "ListenAddress": "10.0.0.1:3000", $TLS
             ListenAddress        | "ListenAddress": ":3000", "AuthenticationMethod": "proxy"
@@ -48,9 +42,6 @@ class SecurityChecksTest {
             HTTPAllowedOrigins   | "HTTPAllowedOrigins": ["*"]
             HTTPAllowedOrigins   | "HTTPAllowedOrigins": ["portal.test"]
             RaftBind             | $RAFT, "RaftBind": "10.0.0.1"
-            RaftTLSCertFile      | $RAFT, "RaftTLSCertFile": "c"
-            ConsulCAFile         | "ConsulAddress": "consul.test", "ConsulCAFile": "ca"
-            EtcdCAFile           | "EtcdAddress": "etcd.test", "EtcdCAFile": "ca"
             MySQLTopologySSLCAFile | "MySQLTopologySSLCAFile": "ca", "MySQLTopologyUseMixedTLS": false
             """)
     void warningNamesTheInsecureSetting(String expectedKey, String settings) {

@@ -123,7 +123,7 @@ class SubstitutionTest {
     void recordsTheNamesOfVariablesThatHoldSecrets() {
         files.write("my.cnf", "[client]\npassword = ${PORT}\n");
         Configuration configuration = files.loadValid("""
-                {"HTTPAuthPassword": "${env:NAME}", "WebMessage": "${ON}",
+                {"ConsulAclToken": "${env:NAME}", "WebMessage": "${ON}",
                  "MySQLTopologyCredentialsConfigFile": "my.cnf"}""");
         assertThat(configuration.secretVariables()).containsExactlyInAnyOrder("NAME", "PORT");
     }

@@ -74,7 +74,7 @@ class UserChecksTest {
 
     @Test
     void usersHaveNoEffectWithAnotherMethod() {
-        LoadResult result = load("\"AuthenticationMethod\": \"\"");
+        LoadResult result = load("\"AuthenticationMethod\": \"token\"");
 
         assertThat(result.warnings()).extracting(Finding::key).contains(Optional.of("Users"));
         assertThat(HttpSettingsMapper.users(result.configuration().orElseThrow()))

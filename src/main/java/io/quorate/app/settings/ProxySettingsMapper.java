@@ -18,9 +18,7 @@ public final class ProxySettingsMapper {
     public static ProxySettings settings(Configuration config, List<ProxyKind> kinds) {
         List<ProxyDefinition> proxies =
                 new ArrayList<>(config.get(ProxyKeys.PROXIES).values());
-        kinds.forEach(kind -> kind.fromOwnKeys(config).stream()
-                .filter(proxy -> kind.check(proxy).isEmpty())
-                .forEach(proxies::add));
+        kinds.forEach(kind -> proxies.addAll(kind.fromOwnKeys(config)));
         return new ProxySettings(
                 config.get(RecoveryKeys.OBSERVE_ONLY) ? List.of() : proxies,
                 config.duration(ProxyKeys.CHECK_MILLISECONDS),

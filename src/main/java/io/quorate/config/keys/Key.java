@@ -67,9 +67,9 @@ public record Key<T>(
     /** Describes a valid value. An error message puts this text after the word "expected". */
     public String describeExpectedValue() {
         return switch (type) {
-            case FLAG -> "true or false, without quotes";
-            case INTEGER -> "a whole number " + describeRange() + ", without quotes";
-            case NUMBER -> "a number " + describeRange() + ", without quotes";
+            case FLAG -> "true or false";
+            case INTEGER -> "a whole number " + describeRange();
+            case NUMBER -> "a number " + describeRange();
             case TEXT -> "a string in double quotes";
             case SECRET -> "a string in double quotes (not shown)";
             case WORD ->

@@ -43,18 +43,22 @@ public final class UserChecks {
             userChecks.checkRoleHolders();
             userChecks.checkNodeAccount();
         } else {
-            userChecks.warnAboutUnusedKeys();
+            userChecks.reportUnusedKeys();
         }
     }
 
-    private void warnAboutUnusedKeys() {
+    private void reportUnusedKeys() {
         Stream.of(UserKeys.USERS, UserKeys.USER_ROLES, UserKeys.GROUP_ROLES)
                 .filter(key -> !config.get(key).isEmpty())
                 .findFirst()
-                .ifPresent(key -> checks.warn(
-                        key,
-                        key + " has no effect; set AuthenticationMethod to \"users\"",
-                        HttpSecurityKeys.AUTHENTICATION_METHOD));
+                .ifPresent(key -> {
+                    String problem = "has no effect; set AuthenticationMethod to \"users\"";
+                    if (config.get(HttpSecurityKeys.AUTHENTICATION_METHOD).isEmpty()) {
+                        error(key, problem + ", or the node would ask for no password");
+                    } else {
+                        checks.warn(key, key + " " + problem, HttpSecurityKeys.AUTHENTICATION_METHOD);
+                    }
+                });
     }
 
     private void checkSessionSecret() {

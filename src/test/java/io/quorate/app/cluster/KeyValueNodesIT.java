@@ -119,7 +119,7 @@ class KeyValueNodesIT {
     void aNodeBindsTheGivenAddressAndAsksForTheConfiguredPassword() throws IOException {
         Path config = Files.writeString(
                 folder.resolve("auth.json"),
-                "{\"AuthenticationMethod\":\"basic\",\"HTTPAuthUser\":\"ann\",\"HTTPAuthPassword\":\"p\",\"UseMutualTLS\":true}");
+                "{\"AuthenticationMethod\":\"basic\",\"HTTPAuthUser\":\"ann\",\"HTTPAuthPassword\":\"p\",\"HTTPAllowedOrigins\":[\"*\"]}");
         int port = freeHttpPortWithFreeRaftPort();
         ClusterNode node =
                 node(4, port, "--haddr=127.0.0.1:" + port, "--iface=lo", "--rmem=false", "--config=" + config);
@@ -133,7 +133,7 @@ class KeyValueNodesIT {
                             .isPresent());
             assertThat(node.request("GET", "/hraftd/key/k", "", "").map(Response::status))
                     .contains(401);
-            assertThat(node.logOutput()).contains("Listening on /127.0.0.1:" + port, "warning: UseMutualTLS");
+            assertThat(node.logOutput()).contains("Listening on /127.0.0.1:" + port, "warning: HTTPAllowedOrigins");
             raftCluster.await(
                     "the write is audited",
                     () -> node.request("GET", "/api/audit", authorization, "")

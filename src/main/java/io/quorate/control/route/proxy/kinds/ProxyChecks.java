@@ -22,11 +22,10 @@ public final class ProxyChecks {
         Map<List<String>, String> nameByPart = new HashMap<>();
         for (ProxyKind kind : ProxyKinds.ALL) {
             List<ProxyDefinition> fromOwnKeys = kind.fromOwnKeys(config);
-            // Not an error, because earlier versions ignored these keys, and the node must still start.
             fromOwnKeys.forEach(proxy -> kind.check(proxy)
-                    .forEach(problem -> checks.warn(
+                    .forEach(problem -> checks.error(
                             PROXIES,
-                            "The keys that define the proxy \"" + proxy.name() + "\" are ignored: " + problem)));
+                            "The keys that define the proxy \"" + proxy.name() + "\" are not valid: " + problem)));
             fromOwnKeys.stream()
                     .map(ProxyDefinition::name)
                     .filter(config.get(PROXIES)::containsKey)
