@@ -194,6 +194,10 @@ final class LinkRepair {
         boolean hadReplied = link.monitor.hasReplied();
         long sentBytes = link.destination.sentBytes();
         Set<Action> actions = link.monitor.tick(sentBytes);
+        if (actions.contains(Action.RESET_MESSAGE_CONNECTION)) {
+            // Also without an earlier reply: the peer may have connected to this node just before a partition.
+            findActors(ArteryInternals.TCP_CONNECTIONS);
+        }
         if (!artery.hasCompletedHandshake(peer)) {
             // Do not reconnect before the first handshake, because a node that is starting may be slow to read. Artery
             // itself abandons a first handshake after 20 s.
@@ -206,7 +210,6 @@ final class LinkRepair {
         }
         if (actions.contains(Action.RESET_MESSAGE_CONNECTION) && hadReplied) {
             LOG.info("No reply from the node at {} for {} s; reconnecting", address, timeoutTicks);
-            findActors(ArteryInternals.TCP_CONNECTIONS);
         }
         for (Action action : actions) {
             switch (action) {
