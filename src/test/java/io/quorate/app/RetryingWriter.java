@@ -23,6 +23,7 @@ public final class RetryingWriter implements AutoCloseable {
     public static final String TABLE = "app.writer_rows";
 
     private static final String ACCOUNT = "retrying_writer";
+    private static final int DUPLICATE_KEY = 1062;
     private static final Duration PAUSE = Duration.ofMillis(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -81,12 +82,14 @@ public final class RetryingWriter implements AutoCloseable {
         }
     }
 
+    /** Returns whether the row exists now. */
     private boolean tryInsert(long row) {
         try (Statement statement = connections.get(connectionIndex).createStatement()) {
             statement.execute("INSERT INTO " + TABLE + " VALUES (" + row + ")");
         } catch (SQLException refused) {
             countRefusal();
-            return false;
+            // An attempt that a crash interrupted may have reached the successor.
+            return refused.getErrorCode() == DUPLICATE_KEY;
         }
         long now = System.nanoTime();
         synchronized (this) {
