@@ -64,7 +64,8 @@ final class CommandRequests {
     private Answer change(Command command, String path, QuorateClient client) {
         requireSupportedPlanOptions(command);
         ErasureConfirmation erasure = new ErasureConfirmation(terminal, commandArguments, output.style());
-        if (CopyCommand.appliesTo(command, commandArguments, terminal)) {
+        erasure.requireYesWithoutTerminal(command, output.isLegacySyntax());
+        if (CopyCommand.appliesTo(command, commandArguments)) {
             return new CopyCommand(terminal, commandArguments, erasure).run(command, path);
         }
         if (erasure.asks(command)) {

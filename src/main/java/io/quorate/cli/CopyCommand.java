@@ -47,17 +47,10 @@ final class CopyCommand {
         this.client = QuorateClient.forOneQuestion(settings);
     }
 
-    /**
-     * In a script, {@code rejoin} sends a single request and prints neither plan nor progress. With {@code --rewind --yes} it
-     * prints both, because the plan's ID is the confirmation.
-     */
-    static boolean appliesTo(Command command, CommandArguments arguments, Terminal terminal) {
+    static boolean appliesTo(Command command, CommandArguments arguments) {
         boolean showsCopy = switch (command.name()) {
             case "add-replica", "rebuild" -> true;
-            case "rejoin" ->
-                arguments.isSet(Option.REWIND)
-                        ? terminal.canAskOnErrorStream() || arguments.isSet(Option.YES)
-                        : arguments.isSet(Option.CLONE) && terminal.canAskOnErrorStream();
+            case "rejoin" -> arguments.isSet(Option.REWIND) || arguments.isSet(Option.CLONE);
             default -> false;
         };
         return showsCopy && !arguments.has(Option.DRY_RUN);

@@ -24,10 +24,26 @@ record ErasureConfirmation(Terminal terminal, CommandArguments arguments, Style 
     }
 
     boolean asks(Command command) {
-        return ERASING_COMMANDS.getOrDefault(command.name(), any -> false).test(arguments)
+        return lacksConsent(command) && terminal.canAskOnErrorStream();
+    }
+
+    /**
+     * Refuses a command that erases if the user has not consented and cannot be asked.
+     *
+     * @param isLegacySyntax exempts the only such command that orchestrator has, because its scripts know no {@code --yes}
+     */
+    void requireYesWithoutTerminal(Command command, boolean isLegacySyntax) {
+        boolean isOrchestratorCommand = isLegacySyntax && command.name().equals("gtid-errant-reset-master");
+        if (lacksConsent(command) && !terminal.canAskOnErrorStream() && !isOrchestratorCommand) {
+            throw new UsageError(command.name() + " erases data, and there is no terminal to ask for confirmation;"
+                    + " nothing was done. Review the plan with --dry-run, then add --yes");
+        }
+    }
+
+    private boolean lacksConsent(Command command) {
+        return ERASING_COMMANDS.getOrDefault(command.name(), _ -> false).test(arguments)
                 && !arguments.isSet(Option.YES)
-                && !arguments.has(Option.DRY_RUN)
-                && terminal.canAskOnErrorStream();
+                && !arguments.has(Option.DRY_RUN);
     }
 
     /**

@@ -38,6 +38,7 @@ final class Normalization {
         List<UnaryOperator<Configuration>> allSteps = List.of(
                 Normalization::normalizeBackend,
                 Normalization::deriveNodeSettings,
+                Normalization::deriveExportDirectory,
                 Normalization::normalizePaths,
                 Normalization::normalizeSynonyms,
                 Normalization::applyAutoPseudoGtid,
@@ -91,6 +92,24 @@ final class Normalization {
                 && config.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")
                 && config.get(RaftKeys.PROBE_ASSIGNMENT).equals("all");
         return canUseSharedMode ? "shared" : "single";
+    }
+
+    /**
+     * An operator empties {@code RaftDataDir} to reset a node, so the directory of the SQLite file is preferred. The paths
+     * are joined as text, because they have not been checked yet.
+     */
+    private static Configuration deriveExportDirectory(Configuration config) {
+        if (!config.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY).isEmpty()) {
+            return config;
+        }
+        String parent = config.optionalText(BackendKeys.SQLITE3_DATA_FILE)
+                .filter(file -> config.get(BackendKeys.BACKEND_DB).equals("sqlite") && !file.contains(":memory:"))
+                .map(file -> file.substring(0, file.lastIndexOf('/') + 1))
+                .or(() -> config.optionalText(RaftKeys.RAFT_DATA_DIR)
+                        .filter(_ -> config.get(RaftKeys.LOG_MODE).equals("raft"))
+                        .map(directory -> directory.endsWith("/") ? directory : directory + "/"))
+                .orElse("");
+        return config.with(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, parent + "exports");
     }
 
     private static Configuration normalizePaths(Configuration config) {

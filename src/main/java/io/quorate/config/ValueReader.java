@@ -5,6 +5,7 @@ import io.quorate.base.regex.UserPattern;
 import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.KeyType;
+import io.quorate.config.keys.RetiredWords;
 import io.quorate.model.Secret;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -184,6 +185,14 @@ final class ValueReader {
         private Optional<Object> word(String text) {
             Optional<String> matchingWord =
                     key.allowedWords().stream().filter(text::equalsIgnoreCase).findFirst();
+            Optional<String> advice = RetiredWords.advice(key, text);
+            if (advice.isPresent()) {
+                findings.error(
+                        Optional.of(entry.location()),
+                        key.name(),
+                        entry.name() + " is " + displayValue() + advice.get());
+                return Optional.empty();
+            }
             if (matchingWord.isEmpty() && key.fallbackWord().isPresent()) {
                 String fallback = key.fallbackWord().get();
                 findings.warning(

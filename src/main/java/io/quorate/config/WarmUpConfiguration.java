@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The configuration of the simulated failover that warms up the JVM. It is built from the defaults
- * and never from the node's files, so it has no hooks, credentials, audit files or key-value stores.
+ * and never from the node's files, so it has no hooks, credentials, audit files, exports or key-value stores.
  */
 public final class WarmUpConfiguration {
 
@@ -19,6 +19,7 @@ public final class WarmUpConfiguration {
                 .with(TopologyKeys.MYSQL_TOPOLOGY_USER, "warmup")
                 .with(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("*"))
                 .with(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
-        return Normalization.normalize(config, new Findings(List.of()));
+        return Normalization.normalize(config, new Findings(List.of()))
+                .with(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY, "");
     }
 }

@@ -1,7 +1,7 @@
 /** Commands that fill a server with a copy of a donor. */
 /** @import { Cluster, Command, Field, Request, Server, Values } from "../types.js" */
 import { dryRun, path, send } from "../api.js";
-import { targetField } from "./fields.js";
+import { discardErrantField, targetField } from "./fields.js";
 
 /** @type {(servers: Server[]) => Field[]} */
 function copyFields(servers) {
@@ -60,15 +60,7 @@ export function rebuild(cluster, server) {
         fields: [
             { ...targetField("Source afterwards", others), value: source },
             ...copyFields(others),
-            {
-                name: "discardErrant",
-                label: "If the export fails",
-                isOptional: true,
-                choices: [
-                    ["", "Refuse the rebuild"],
-                    ["true", "Rebuild anyway, and lose the errant transactions"],
-                ],
-            },
+            discardErrantField("rebuild"),
         ],
         request: ({ target, ...options }) => copyRequest("rebuild", server.key, target, { ...options, erase: "true" }),
         preview: dryRun,

@@ -42,3 +42,16 @@ export const PERIOD_FIELDS = [
 export function periodBody({ reason, seconds, owner }) {
     return { reason, durationSeconds: Number(seconds), owner: owner || undefined };
 }
+
+/** @type {(action: string) => Field} */
+export function discardErrantField(action) {
+    return {
+        name: "discardErrant",
+        label: "If the export fails",
+        isOptional: true,
+        choices: [
+            ["", `Refuse the ${action}`],
+            ["true", "Continue, and lose the errant transactions"],
+        ],
+    };
+}

@@ -4,7 +4,7 @@ import { dryRun } from "../api.js";
 import { forceFailover, recover, takeover } from "./cluster.js";
 import { rebuild } from "./copies.js";
 import { exportTransactions } from "./export.js";
-import { targetField } from "./fields.js";
+import { discardErrantField, targetField } from "./fields.js";
 
 /** @type {(server: Server, name: string, label: string, more?: Partial<Command>, fixed?: Values) => Command} */
 function operation(server, name, label, more = {}, fixed = {}) {
@@ -79,9 +79,7 @@ export function topologyCommands(cluster, server) {
     const fields = [targetField("New source", others(cluster, server))];
     if (server.leftBehind) {
         const plain = rejoin(cluster, server);
-        const clone = destructive("Deletes all data on this server and copies it from a donor.");
-        const more = { ...clone, id: "rejoin-clone", fields: plain.fields };
-        commands.push(plain, operation(server, "rejoin", "Rejoin by clone", more, { isCloned: "true" }));
+        commands.push(plain);
         const undo = destructive("Undoes the transactions that only this server has, and deletes its binary logs.");
         const rewind = { ...undo, id: "rejoin-rewind", fields: plain.fields };
         commands.push(operation(server, "rejoin", "Rejoin by rewind", rewind, { rewind: "true" }));
@@ -150,7 +148,10 @@ export function settingCommands(server) {
             ...destructive("Commits an empty transaction on the primary for each errant GTID. No rows are copied."),
             fields: [{ name: "limit", label: "Maximum number of transactions", value: "1000" }],
         };
-        const reset = destructive("Removes the errant GTIDs and deletes this server's binary logs. Its rows stay.");
+        const reset = {
+            ...destructive("Removes the errant GTIDs and deletes this server's binary logs. Its rows stay."),
+            fields: [discardErrantField("reset")],
+        };
         commands.push(
             exportTransactions(server.key),
             operation(server, "inject-errant", "Errant GTIDs: inject empty", inject),

@@ -65,7 +65,7 @@ class FailingDiskIT {
 
             InProcessClient.Result rebuild = new InProcessClient(
                             disk.fixture.cluster.operator().uri())
-                    .run("rebuild " + disk.primary.key() + " --erase");
+                    .run("rebuild " + disk.primary.key() + " --erase --yes");
 
             FailoverFixture.awaitThat("the copy hook runs: " + rebuild.output())
                     .until(() -> Files.exists(exports.resolve("copied")));

@@ -254,7 +254,7 @@ class ProvisioningIT {
                         : "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 1");
         Path output = folder.resolve("client.txt");
         Process client = startClient(
-                fixture, output, "rebuild", broken.key().toString(), "--erase", "--bandwidth", "" + bandwidth);
+                fixture, output, "rebuild", broken.key().toString(), "--erase", "--yes", "--bandwidth", "" + bandwidth);
         try {
             awaitThat("the client shows the copy's progress")
                     .untilAsserted(() -> assertThat(Files.readString(output))

@@ -136,6 +136,11 @@ class RewindIT {
         fixture.awaitRejoinRefused(oldPrimary);
 
         assertThat(rejoin().status()).isNotZero();
+        assertThat(fixture.operator()
+                        .read("rejoin/127.0.0.1/" + oldPrimary.port() + "?rewind=true")
+                        .path("Code")
+                        .asText())
+                .isEqualTo("ERROR");
         assertThat(rejoin("--clone", "--yes").output()).contains("not both");
         assertThat(rejoin("--dry-run").output()).contains("app.notes", "(id=1)", "note='unseen'", "note='kept'");
         assertThat(notes()).isEqualTo("unseen");

@@ -183,17 +183,15 @@ class CommandLineTest {
     @Test
     void rejoinClonesOrRewindsOnlyWithThatOption() {
         run("rejoin", "db1");
-        run("rejoin", "db1", "db2", "--clone");
+        run("rejoin", "db1", "db2", "--clone", "--discard-errant", "--dry-run");
         run("rejoin", "--clone", "db1", "--dry-run");
-        run("rejoin", "db1", "--rewind");
-        run("rejoin", "db1", "--rewind", "--clone");
+        run("rejoin", "db1", "--rewind", "--dry-run");
         assertThat(node.paths())
                 .containsExactly(
                         "rejoin/db1/3306",
-                        "rejoin/db1/3306/db2/3306?clone=true",
+                        "rejoin/db1/3306/db2/3306?clone=true&discardErrant=true&dryRun=true",
                         "rejoin/db1/3306?clone=true&dryRun=true",
-                        "rejoin/db1/3306?rewind=true",
-                        "rejoin/db1/3306?clone=true&rewind=true");
+                        "rejoin/db1/3306?rewind=true&dryRun=true");
     }
 
     @Test

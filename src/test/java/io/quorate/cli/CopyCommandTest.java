@@ -62,7 +62,7 @@ class CopyCommandTest {
     void runsThePlanThatItShowedAndReportsOnlyThisCopy() {
         copies.add(copy("new", "done"));
 
-        assertThat(run("rebuild", "db3", "--erase", "--donor", "db2")).isZero();
+        assertThat(run("rebuild", "db3", "--erase", "--yes", "--donor", "db2")).isZero();
 
         assertThat(node.paths()).contains("rebuild/db3/3306?erase=true&donor=db2:3306&planId=p1");
         assertThat(terminal.stderr())
@@ -96,7 +96,7 @@ class CopyCommandTest {
         result = INTERRUPTED;
         copies.addAll(List.of(copy("new", "cloning"), copy("new", "attaching"), copy("new", "done")));
 
-        assertThat(run("rebuild", "db3", "--erase")).isZero();
+        assertThat(run("rebuild", "db3", "--erase", "--yes")).isZero();
         assertThat(node.paths()).endsWith("instance/db3/3306?exact=true");
     }
 
@@ -105,13 +105,13 @@ class CopyCommandTest {
         result = INTERRUPTED;
         copies.addAll(List.of(copy("new", "cloning"), copy("new", "attaching"), copy("new", "failed")));
 
-        assertThat(run("rebuild", "db3", "--erase")).isNotZero();
+        assertThat(run("rebuild", "db3", "--erase", "--yes")).isNotZero();
     }
 
     @Test
     void anEarlierCopyIsNoEvidenceOfSuccess() {
         result = INTERRUPTED;
 
-        assertThat(run("rebuild", "db3", "--erase")).isNotZero();
+        assertThat(run("rebuild", "db3", "--erase", "--yes")).isNotZero();
     }
 }

@@ -35,6 +35,7 @@ class ErasureConfirmationTest {
                 "add-replica shop db3 --erase",
                 "rebuild db3 --erase",
                 "rejoin db3 --clone",
+                "rejoin db3 --rewind",
                 "gtid-errant-reset-master db3",
                 "-c gtid-errant-reset-primary -i db3");
     }
@@ -73,11 +74,11 @@ class ErasureConfirmationTest {
 
     @ParameterizedTest
     @MethodSource("erasingCommands")
-    void doesNotAskWithYesOrWithoutATerminal(String command) {
+    void doesNotAskWithYes(String command) {
         RecordedTerminal terminal = RecordedTerminal.answering("n");
         RecordedTerminal script = RecordedTerminal.nonInteractive();
 
-        assertThat(List.of(run(terminal, command + " --yes"), run(script, command)))
+        assertThat(List.of(run(terminal, command + " --yes"), run(script, command + " --yes")))
                 .containsOnly(0);
 
         assertThat(terminal.stderr() + script.stderr()).doesNotContain(QUESTION);
@@ -85,11 +86,30 @@ class ErasureConfirmationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"rejoin db3 --clone", "gtid-errant-reset-master db3"})
-    void aScriptSendsOneRequestAndGetsNoPlan(String command) {
+    @ValueSource(
+            strings = {
+                "add-replica shop db3 --erase",
+                "rebuild db3 --erase",
+                "rebuild db3 --erase --plan p1",
+                "rejoin db3 --clone",
+                "rejoin db3 --rewind",
+                "gtid-errant-reset-master db3",
+                "-c rebuild -i db3 --erase"
+            })
+    void aScriptErasesNothingWithoutYes(String command) {
         RecordedTerminal script = RecordedTerminal.nonInteractive();
 
-        assertThat(run(script, command)).isZero();
+        assertThat(run(script, command)).isNotZero();
+
+        assertThat(node.paths()).isEmpty();
+        assertThat(script.stderr()).contains("--yes");
+    }
+
+    @Test
+    void anOrchestratorScriptSendsOneRequestAndGetsNoPlan() {
+        RecordedTerminal script = RecordedTerminal.nonInteractive();
+
+        assertThat(run(script, "-c gtid-errant-reset-master -i db3")).isZero();
 
         assertThat(node.paths()).hasSize(1);
         assertThat(script.stderr()).isEmpty();

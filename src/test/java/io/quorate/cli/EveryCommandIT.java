@@ -175,7 +175,10 @@ class EveryCommandIT {
         for (List<String> words : commandLines) {
             InProcessClient.Result preview = dryRun(client, words);
             if (preview.exitCode() == 0 && !preview.output().contains("Quorate cannot reach the source")) {
-                results.merge(words, client.runToEnd(words), (first, second) -> first.exitCode() == 0 ? second : first);
+                List<String> confirmed = new ArrayList<>(words);
+                confirmed.add("--yes");
+                results.merge(
+                        words, client.runToEnd(confirmed), (first, second) -> first.exitCode() == 0 ? second : first);
             }
         }
         return results;

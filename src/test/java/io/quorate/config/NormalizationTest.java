@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NormalizationTest {
 
@@ -30,6 +32,39 @@ class NormalizationTest {
                 .isEqualTo("/a/b");
         assertThat(files.loadValid("{\"URLPrefix\": \"/\"}").get(ProcessKeys.URL_PREFIX))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'BackendDB': 'sqlite', 'SQLite3DataFile': '/data/q.db'                                    | /data/exports
+            'BackendDB': 'sqlite', 'SQLite3DataFile': 'q.db'                                          | exports
+            'BackendDB': 'sqlite', 'SQLite3DataFile': ':memory:'                                      | exports
+            'BackendDB': 'sqlite', 'SQLite3DataFile': '/data/q.db', RAFT                              | /data/exports
+            'BackendDB': 'sqlite', 'SQLite3DataFile': ':memory:', RAFT                                | /raft/exports
+            'BackendDB': 'mysql', 'SQLite3DataFile': '/unused/q.db', RAFT                             | /raft/exports
+            'BackendDB': 'mysql', 'RaftDataDir': '/unused'                                            | exports
+            'BackendDB': 'sqlite', 'SQLite3DataFile': '/data/q.db', 'ErrantTransactionsDirectory': '' | /data/exports
+            'ErrantTransactionsDirectory': '/mine', RAFT                                              | /mine
+            """)
+    void everyBackendAndLogModeHasAnExportDirectory(String keys, String directory) {
+        String raft = "'RaftEnabled': true, 'RaftDataDir': '/raft', 'RaftBind': '127.0.0.1'";
+
+        assertThat(files.loadValid("{" + keys.replace("RAFT", raft).replace('\'', '"') + "}")
+                        .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY))
+                .isEqualTo(directory);
+    }
+
+    @Test
+    void aRetiredValueIsAnErrorThatNamesItsReplacement() {
+        LoadResult result =
+                files.write("1.json", "{\"AutomaticRejoin\": \"Clone\"}").load("1.json");
+
+        assertThat(result.configuration()).isEmpty();
+        assertThat(result.findings())
+                .singleElement()
+                .asString()
+                .contains("AutomaticRejoin", "rebuild")
+                .doesNotContain("rewind");
     }
 
     @Test

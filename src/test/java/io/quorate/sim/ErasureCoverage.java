@@ -9,8 +9,6 @@ public enum ErasureCoverage {
     FINISHED_HOOK,
     ADD_REPLICA,
     REBUILD,
-    REJOIN_BY_CLONE,
-    AUTOMATIC_CLONE,
     AUTOMATIC_REBUILD,
     /** Another leader than the one that began a copy finished it. */
     RESUMED_COPY,

@@ -299,7 +299,7 @@ final class ErasureIncidents {
             switch (choice) {
                 case 1 -> operator.rebuild(server.name(), below, Consent.NONE);
                 case 2, 3 -> operator.rebuild(server.name(), below, Consent.DISCARD);
-                case 4, 5 -> operator.rejoinByClone(server.name(), below);
+                case 4, 5 -> operator.rebuild(server.name(), below, Consent.DISCARD);
                 default -> operator.rebuild(server.name(), below, Consent.ERASE);
             }
         });

@@ -6,7 +6,6 @@ import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.control.act.operations.plan.provision.AddReplica;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
-import io.quorate.control.act.operations.plan.provision.RejoinByClone;
 import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
@@ -70,14 +69,6 @@ final class ErasureOperator {
                 new Rebuild(sim.key(host), sim.key(below), options(consent)), host, ErasureCoverage.REBUILD, consent);
     }
 
-    Optional<OperationReport> rejoinByClone(String host, String below) {
-        return run(
-                RejoinByClone.requested(sim.key(host), sim.key(below)),
-                host,
-                ErasureCoverage.REJOIN_BY_CLONE,
-                Consent.DISCARD);
-    }
-
     /** @param confirms whether the operator reviews a dry run, and so gives up the rows that the server has by then */
     Optional<OperationReport> rewind(String host, String below, boolean confirms) {
         Operation rewind = new Rewind(sim.key(host), sim.key(below), /* isAutomatic= */ false);
@@ -98,7 +89,11 @@ final class ErasureOperator {
     }
 
     Optional<OperationReport> resetErrantGtids(String host) {
-        return run(new ForgetErrant(sim.key(host)), host, ErasureCoverage.BINARY_LOG_RESET, Consent.DISCARD);
+        return run(
+                new ForgetErrant(sim.key(host), /* isExportOptional= */ true),
+                host,
+                ErasureCoverage.BINARY_LOG_RESET,
+                Consent.DISCARD);
     }
 
     private static CopyOptions options(Consent consent) {

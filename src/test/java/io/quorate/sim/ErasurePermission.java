@@ -24,9 +24,7 @@ record ErasurePermission(
         BooleanSupplier isRequestOpen) {
 
     boolean isAutomatic() {
-        return command == ErasureCoverage.AUTOMATIC_REWIND
-                || command == ErasureCoverage.AUTOMATIC_CLONE
-                || command == ErasureCoverage.AUTOMATIC_REBUILD;
+        return command == ErasureCoverage.AUTOMATIC_REWIND || command == ErasureCoverage.AUTOMATIC_REBUILD;
     }
 
     boolean isForRewind() {

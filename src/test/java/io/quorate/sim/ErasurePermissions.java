@@ -109,16 +109,15 @@ final class ErasurePermissions implements SimRaft.Listener {
 
     private void onPrimaryReplaced(SimServer failedServer, RecoveryRecord.Result result) {
         String onReturn = sim.checkedCluster(failedServer).setting(RecoveryKeys.AUTOMATIC_REJOIN);
-        boolean discardsAll = onReturn.equals("clone");
         if (!result.isSuccessful()) {
             sim.recordCoverage(ErasureCoverage.UNSUCCESSFUL_FAILOVER);
-        } else if (discardsAll || onReturn.equals("rebuild") || onReturn.equals("rewind")) {
+        } else if (onReturn.equals("rebuild") || onReturn.equals("rewind")) {
             grant(new ErasurePermission(
                     failedServer,
                     ErasureCoverage.valueOf("AUTOMATIC_" + onReturn.toUpperCase(Locale.ROOT)),
                     /* allowsRows= */ true,
                     sim.network().writes().size(),
-                    write -> discardsAll,
+                    write -> false,
                     () -> true));
             if (onReturn.equals("rewind")) {
                 // Such a replica may fetch the failed primary's waiting commits.

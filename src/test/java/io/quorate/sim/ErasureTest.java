@@ -392,7 +392,7 @@ class ErasureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL,rebuild,false", "MYSQL,clone,false", "MARIADB,rebuild,false", "MARIADB,rebuild,true"})
+    @CsvSource({"MYSQL,rebuild,false", "MARIADB,rebuild,false", "MARIADB,rebuild,true"})
     void anotherServerAtTheFailedPrimarysAddressIsNotErased(Flavor flavor, String onReturn, boolean keepsServerId) {
         run(flavor, (sim, operator) -> {
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, onReturn);

@@ -67,7 +67,7 @@ enum Incident {
             case DIVERGED_PRIMARY ->
                 Map.of(
                         "onReturn",
-                        dice.pick(List.of("attach", "clone", "clone", "rebuild", "rebuild")),
+                        dice.pick(List.of("attach", "rebuild", "rebuild", "rebuild", "rebuild")),
                         "durability",
                         dice.oneIn(4) ? "lossless" : "unmanaged");
             case UNACKNOWLEDGED_COMMITS ->
@@ -78,7 +78,7 @@ enum Incident {
                         dice.oneIn(5) ? "unmanaged" : "lossless");
             case ENDED_WAITS -> Map.of("onReturn", "rewind", "durability", "lossless", "onTooFewReplicas", "block");
             case ROWS_IN_RELAY_LOG, REUSED_GTIDS ->
-                Map.of("onReturn", dice.pick(List.of("attach", "clone", "rebuild")), "durability", "unmanaged");
+                Map.of("onReturn", dice.pick(List.of("attach", "rebuild", "rebuild")), "durability", "unmanaged");
             case NEW_REPLICA, REBUILT_REPLICA ->
                 dice.oneIn(3) ? Map.of("durability", "lossless", "onTooFewReplicas", "block") : Map.of();
             default -> Map.of();

@@ -148,9 +148,9 @@ public enum Invariant {
 
     /**
      * No row that only one server has, in its table or its relay log, is erased unless an export file holds the row or
-     * the row was explicitly discarded. {@code --discard-errant} and {@code rejoin --clone} discard the rows that the
+     * the row was explicitly discarded. {@code --discard-errant} discards the rows that the
      * server had at the time of the request. {@code --erase} discards those among them that have no GTID, and {@code
-     * gtid-errant-reset-master} the errant ones. {@code onReturn=clone} discards the rows of the primary that failed.
+     * gtid-errant-reset-master} the errant ones.
      */
     UNIQUE_ROWS_SAVED,
 

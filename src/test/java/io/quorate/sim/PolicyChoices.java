@@ -24,7 +24,7 @@ final class PolicyChoices {
             new Choice("durability", 2, "unmanaged", "async", "lossless", "lossless", "lossless", "lossless-cross-dc"),
             new Choice("acknowledgements", 6, "2"),
             new Choice("onTooFewReplicas", 2, "block", "block", "continue"),
-            new Choice("onReturn", 2, "never", "attach", "attach", "attach", "clone", "rebuild"),
+            new Choice("onReturn", 2, "never", "attach", "attach", "attach", "rebuild", "rebuild"),
             new Choice("stallSeconds", 2, "3", "3", "3", "30"),
             new Choice("recoverPrimary", 25, "false"),
             new Choice("recoverIntermediate", 2, "true", "true", "false"),

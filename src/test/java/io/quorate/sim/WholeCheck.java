@@ -176,7 +176,7 @@ final class WholeCheck {
     /** Only a failed primary is erased automatically, and only if the policy says so. */
     private boolean needsCopyThatNoPolicyPermits(SimServer server, SimServer primary) {
         boolean mayBeErased = checked.hasBeenPrimary(server)
-                && List.of("clone", "rebuild").contains(checked.setting(RecoveryKeys.AUTOMATIC_REJOIN));
+                && checked.setting(RecoveryKeys.AUTOMATIC_REJOIN).equals("rebuild");
         return !mayBeErased && lacksPurgedTransactions(server, primary);
     }
 

@@ -35,6 +35,7 @@ import io.quorate.config.keys.TopologyKeys;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.control.act.operations.query.LiveServerQueries;
+import io.quorate.control.act.operations.run.ErrantExport;
 import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.control.act.recovery.plan.readiness.IsolationFencing;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluator;
@@ -339,9 +340,8 @@ public final class MonitoringComponents {
                                             .hasHooks(
                                                     HookPoint.COPY,
                                                     cluster.settings().getOrDefault("hookSet", "")),
-                                    !policy.values()
-                                            .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
-                                            .isEmpty()));
+                                    ErrantExport.canWriteIn(
+                                            policy.values().get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY))));
                 },
                 filters,
                 peerWiring.peers()::report,

@@ -166,24 +166,24 @@ public final class RecoveryKeys {
                     + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
                     + " server returns within a minute of the failover.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.choice(
-                    "AutomaticRejoin", "never", "never", "attach", "clone", "rebuild", "rewind")
+                    "AutomaticRejoin", "never", "never", "attach", "rebuild", "rewind")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc(
                     "What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
                             + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
-                            + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
-                            + " possible. If that is not possible for an old primary, Quorate [DELETES ALL ITS DATA](erasure.md#automatic-erasure)"
-                            + " and copies the cluster's data with MySQL's clone plugin. Its errant transactions are lost unless"
-                            + " `ErrantTransactionsDirectory` is set. With `\"rebuild\"`, Quorate always exports them first, and then"
+                            + " server has no errant transactions. With `\"rebuild\"`, Quorate attaches the server if"
+                            + " possible. If that is not possible for an old primary, Quorate exports its errant transactions,"
+                            + " [DELETES ALL ITS DATA](erasure.md#automatic-erasure) and"
                             + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`. With `\"rewind\"`,"
                             + " Quorate attaches the server, and first [undoes](recovery/rewind.md) the errant transactions of an old"
                             + " primary if no client saw them succeed. If they cannot be undone, Quorate rebuilds that server.");
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)
             .doc("Directory in which the leader saves a server's errant transactions before a"
-                    + " [rebuild](../operations/replicas.md) or a rewind. If it is not set, a server with errant transactions"
-                    + " is rebuilt only with `--discard-errant`, and `rejoin --clone` discards them.");
+                    + " [rebuild](../operations/replicas.md) or a rewind. If it is empty, the directory is `exports`"
+                    + " beside `SQLite3DataFile`. With a MySQL backend, it is `exports` in `RaftDataDir`, or in the"
+                    + " working directory of a node without Raft.");
     public static final Key<Integer> AUTOMATIC_REBUILD_BANDWIDTH = AREA.nonNegativeInteger(
                     "AutomaticRebuildBandwidth", 0)
             .from(Origin.QUORATE)

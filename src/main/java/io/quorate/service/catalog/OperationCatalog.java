@@ -43,7 +43,6 @@ import io.quorate.control.act.operations.plan.move.TakeSource;
 import io.quorate.control.act.operations.plan.provision.AddReplica;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
-import io.quorate.control.act.operations.plan.provision.RejoinByClone;
 import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.DelayReplication;
 import io.quorate.control.act.operations.plan.server.EndQuery;
@@ -117,7 +116,8 @@ public final class OperationCatalog {
                             "Makes a former primary that is back online replicate from its successor",
                             OperationCatalog::rejoin,
                             CLONED,
-                            REWIND)
+                            REWIND,
+                            DISCARD_ERRANT)
                     .destructiveIf(List.of(CLONED, REWIND))
                     .withV1Command("rejoin", "Instance %s rejoined below %s")
                     .withV1Command("rejoin/", "Instance %s rejoined"),
@@ -321,7 +321,8 @@ public final class OperationCatalog {
             kind(
                             "forget-errant key",
                             "Removes errant GTIDs from a replica, deleting its binary logs",
-                            args -> new ForgetErrant(args.key()))
+                            args -> new ForgetErrant(args.key(), args.get(DISCARD_ERRANT)),
+                            DISCARD_ERRANT)
                     .destructive()
                     .withV1Command("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
             kind(
@@ -400,11 +401,22 @@ public final class OperationCatalog {
         if (args.get(CLONED) && args.get(REWIND)) {
             throw new IllegalArgumentException("a rejoin can clone or rewind, but not both");
         }
+        if (args.get(DISCARD_ERRANT) && !args.get(CLONED)) {
+            throw new IllegalArgumentException("only a rejoin that clones can discard errant transactions");
+        }
         if (args.get(REWIND)) {
             return new Rewind(args.key(), args.target(), /* isAutomatic= */ false);
         }
         return args.get(CLONED)
-                ? RejoinByClone.requested(args.key(), args.target())
+                ? new Rebuild(
+                        args.key(),
+                        args.target(),
+                        new CopyOptions(
+                                /* mayErase= */ true,
+                                args.get(DISCARD_ERRANT),
+                                0,
+                                Optional.empty(),
+                                /* isAutomatic= */ false))
                 : new Rejoin(args.key(), args.target());
     }
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.control.diagnose.policy.Setting;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.declaration.StoredClusters.Cluster;
 import java.io.UncheckedIOException;
@@ -82,7 +83,7 @@ final class DeclarationWriter {
         ObjectNode entry = JsonNodeFactory.instance.objectNode();
         cluster.alias().ifPresent(alias -> entry.put(DeclarationParser.ALIAS, alias));
         ObjectNode policy = entry.putObject(DeclarationParser.POLICY);
-        cluster.settings().forEach((name, text) -> putSetting(policy, name, text));
+        cluster.settings().forEach((name, text) -> putSetting(policy, name, Setting.currentText(name, text)));
         ObjectNode servers = entry.putObject(DeclarationParser.SERVERS);
         for (InstanceKey key : keys) {
             ObjectNode server = servers.putObject(key.toUriAuthority());

@@ -55,7 +55,7 @@ record ProductionPage(ProductionHosts hosts) {
     }
 
     Commands.Outcome rebuild(String server, String command) {
-        Commands.Outcome outcome = hosts.runOn("workstation", "cd /tmp && " + LOGIN + command);
+        Commands.Outcome outcome = hosts.runOn("workstation", "cd /tmp && " + LOGIN + command + " --yes");
         return outcome.status() == 0
                 ? outcome
                 : new Commands.Outcome(

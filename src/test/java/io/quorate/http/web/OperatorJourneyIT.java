@@ -284,7 +284,9 @@ class OperatorJourneyIT {
         replica2.execute("CREATE DATABASE errant");
         user.sees(cardSelector(replica2), "errant");
         exportErrantTransactions();
-        runWithConfirmation(replica2, "forget-errant");
+        user.chooseMenuCommand(replica2.key(), "forget-errant");
+        user.submit();
+        user.confirm(replica2.key());
         String uuid = replica2.queryOne("SELECT @@server_uuid").orElseThrow();
         user.click(cardSelector(replica2) + " a");
         user.sees("table[aria-label=discarded]", "reset", uuid + ":1", "retired");

@@ -119,7 +119,7 @@ class TopologyActionsIT {
         originalPrimary.start();
         open("cluster/shop");
         user.sees(cardSelector(originalPrimary.key()), "read-only");
-        user.chooseMenuCommand(originalPrimary.key(), "rejoin-clone");
+        user.chooseMenuCommand(originalPrimary.key(), "rebuild");
         user.submit();
         user.fill("confirmation", originalPrimary.key().toString());
         user.assertAccessible("clone");

@@ -112,7 +112,7 @@ class PrepareStockIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_0_12", "MYSQL_8_0", "MYSQL_9", "MARIADB_10_11", "MARIADB_11_8"})
     void buildsAClusterOnOtherVersions(ServerDistribution distribution) throws IOException {
-        prepare.settings.put("AutomaticRejoin", "clone");
+        prepare.settings.put("AutomaticRejoin", "rebuild");
         prepare.settings.put("AutoPseudoGTID", true);
         buildsAClusterFromStockSettings(distribution);
     }

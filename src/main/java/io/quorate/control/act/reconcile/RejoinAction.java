@@ -15,7 +15,6 @@ import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
-import io.quorate.control.act.operations.plan.provision.RejoinByClone;
 import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.StopReplica;
 import io.quorate.control.act.operations.plan.server.StopReplicaNicely;
@@ -209,7 +208,7 @@ final class RejoinAction {
         if (!(preview instanceof OperationReport.Previewed)) {
             return Optional.of(preview);
         }
-        announceClone(copy, reason);
+        announceClone(reason);
         if (!now().isBefore(repair.deadline())) {
             return Optional.empty();
         }
@@ -222,24 +221,13 @@ final class RejoinAction {
      * data is deleted if an operator has just turned cloning off.
      */
     private Optional<Operation> allowedCopy() {
-        if (status.has(ServerStatus.Flag.REJOIN_REFUSED)) {
+        ClusterPolicy policy = policy();
+        if (status.has(ServerStatus.Flag.REJOIN_REFUSED)
+                || policy.recovery().lostServers().rejoinMode() != RejoinMode.REBUILD) {
             return Optional.empty();
         }
-        return switch (policy().recovery().lostServers().rejoinMode()) {
-            case NEVER, ATTACH, REWIND -> Optional.empty();
-            case CLONE -> {
-                // This policy accepts the loss of errant transactions only if there is no place to save them.
-                boolean isExportOptional = policy().values()
-                        .get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
-                        .isEmpty();
-                yield Optional.of(new RejoinByClone(key, status.primary(), CopyOptions.automatic(isExportOptional, 0)));
-            }
-            case REBUILD -> {
-                int bandwidth = policy().values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH);
-                yield Optional.of(new Rebuild(
-                        key, status.primary(), CopyOptions.automatic(/* isExportOptional= */ false, bandwidth)));
-            }
-        };
+        int bandwidth = policy.values().get(RecoveryKeys.AUTOMATIC_REBUILD_BANDWIDTH);
+        return Optional.of(new Rebuild(key, status.primary(), CopyOptions.automatic(bandwidth)));
     }
 
     private boolean mayRewind() {
@@ -255,16 +243,14 @@ final class RejoinAction {
 
     /**
      * Records in the recovery's timeline that the server will be overwritten by a clone. No data is deleted before that
-     * entry is committed. The entry also warns operators in time that mysqld may need a manual start.
+     * entry is committed.
      */
-    private void announceClone(Operation copy, String reason) {
+    private void announceClone(String reason) {
         if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
             return;
         }
-        String message = copy instanceof Rebuild
-                ? key + " will be erased and rebuilt once its errant transactions are exported, because " + reason
-                : "All data on " + key + " will be replaced by a clone, because " + reason
-                        + ". If mysqld has no supervisor process, start it after it shuts down";
+        String message =
+                key + " will be erased and rebuilt once its errant transactions are exported, because " + reason;
         LOG.warn("{}", message);
         recordSteps(List.of(new RecordSteps.Step(now(), message)));
         memory.cloneAnnouncedRecoveryUid = status.recoveryUid();

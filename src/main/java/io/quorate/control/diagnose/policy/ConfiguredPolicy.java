@@ -4,6 +4,7 @@ import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RetiredWords;
 import io.quorate.config.keys.Values;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.analysis.AnalysisSettings;
@@ -76,7 +77,7 @@ public final class ConfiguredPolicy {
         Map<String, Object> overriddenValues = new HashMap<>();
         Map<String, String> settingLabelsByKey = new HashMap<>();
         settings.forEach((label, text) -> Setting.byLabel(label)
-                .flatMap(setting -> setting.parse(text))
+                .flatMap(setting -> setting.parse(Setting.currentText(label, text)))
                 .orElse(Map.of())
                 .forEach((key, value) -> {
                     overriddenValues.put(key.name(), value);
@@ -152,7 +153,9 @@ public final class ConfiguredPolicy {
                     + (names.isEmpty() ? "no set" : names));
         }
         if (setting.get().parse(value).isEmpty()) {
-            return Optional.of(messagePrefix + "; expected " + setting.get().expectation());
+            return Optional.of(messagePrefix
+                    + RetiredWords.advice(key, value)
+                            .orElse("; expected " + setting.get().expectation()));
         }
         boolean limitsLag =
                 key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) && Integer.parseInt(value) > 0;

@@ -6,6 +6,7 @@ import io.quorate.config.keys.DrillKeys;
 import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RetiredWords;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.control.act.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.model.jobs.DrillSchedule;
@@ -95,6 +96,13 @@ public record Setting(
 
     public static Optional<Setting> byLabel(String label) {
         return ALL.stream().filter(setting -> setting.label.equals(label)).findFirst();
+    }
+
+    /** A stored value, or its replacement if the setting no longer has that value. */
+    public static String currentText(String label, String storedText) {
+        return byLabel(label)
+                .flatMap(setting -> RetiredWords.replacement(setting.keys.getFirst(), storedText))
+                .orElse(storedText);
     }
 
     /** Whether the values are {@code true} and {@code false}. */

@@ -3,7 +3,6 @@ package io.quorate.http.v1.operations;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.control.act.operations.plan.gtid.InjectErrant;
 import io.quorate.control.act.operations.plan.gtid.RestoreHistory;
 import io.quorate.control.act.operations.plan.move.RepointReplicas;
@@ -159,7 +158,10 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                                 .map(Duration::ofSeconds)
                                 .orElse(StopReplicaNicely.DEFAULT_TIMEOUT));
             case "delay-replication" -> new DelayReplication(key, delay(request));
-            case "forget-errant" -> forgetErrantOperation(key, request.query("keep"));
+            case "forget-errant" ->
+                request.query("keep").isEmpty()
+                        ? kind.createOperation(key, Optional.empty(), options(request, kind, command))
+                        : restoreHistory(key, request.query("keep"));
             case "inject-errant" ->
                 new InjectErrant(
                         key,
@@ -201,11 +203,9 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         new BadRequest("Invalid value provided for seconds: '" + text + "' is not a whole number"));
     }
 
-    private static Operation forgetErrantOperation(InstanceKey key, String gtidsToKeep) {
+    private static Operation restoreHistory(InstanceKey key, String gtidsToKeep) {
         try {
-            return gtidsToKeep.isEmpty()
-                    ? new ForgetErrant(key)
-                    : new RestoreHistory(key, OracleGtidSet.parse(gtidsToKeep));
+            return new RestoreHistory(key, OracleGtidSet.parse(gtidsToKeep));
         } catch (GtidSyntaxException e) {
             throw new BadRequest("Invalid value of the parameter keep: " + e.getMessage());
         }

@@ -133,7 +133,7 @@ class AutomaticRejoinTest {
             now = now.plus(Duration.ofHours(25));
             return new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.PURGED, "purged"));
         };
-        observe(newReconciler(RejoinMode.CLONE), "db1");
+        observe(newReconciler(RejoinMode.REBUILD), "db1");
         assertThat(requestedOperations).containsExactly("let db1:3306 rejoin below db2:3306");
     }
 
@@ -286,20 +286,16 @@ class AutomaticRejoinTest {
 
     @Test
     void aCloneIsAnnouncedInTheTimelineBeforeItStarts() {
-        operationResult = request -> request.operation().describe().contains("ALL DATA")
+        operationResult = request -> request.operation().describe().contains("ALL ITS DATA")
                 ? successReport(request)
                 : new OperationReport.Refused(
                         request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
-        observe(newReconciler(RejoinMode.CLONE), "db1");
+        observe(newReconciler(RejoinMode.REBUILD), "db1");
         assertThat(requestedOperations)
                 .containsExactly(
                         "let db1:3306 rejoin below db2:3306",
-                        "replace ALL DATA of db1:3306 with a clone, and let it rejoin below db2:3306");
-        assertThat(timeline())
-                .hasSize(2)
-                .first()
-                .asString()
-                .startsWith("All data on db1:3306 will be replaced by a clone, because it has errant GTIDs. ");
+                        "rebuild db1:3306 as a replica of db2:3306, erasing ALL ITS DATA");
+        assertThat(timeline()).hasSize(2).first().asString().contains("db1:3306 will be erased", "it has errant GTIDs");
         assertThat(timeline()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
     }
 
@@ -309,7 +305,7 @@ class AutomaticRejoinTest {
                 request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
         dryRunResult = request ->
                 new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.WRONG_STATE, "doubt"));
-        observe(newReconciler(RejoinMode.CLONE), "db1");
+        observe(newReconciler(RejoinMode.REBUILD), "db1");
         assertThat(requestedOperations).hasSize(1);
         assertThat(timeline()).singleElement().asString().endsWith("doubt");
     }
@@ -318,7 +314,7 @@ class AutomaticRejoinTest {
     void aRefusedCloneIsNotRetried() {
         operationResult = request -> new OperationReport.Refused(
                 request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has errant GTIDs"));
-        observe(newReconciler(RejoinMode.CLONE), "db1");
+        observe(newReconciler(RejoinMode.REBUILD), "db1");
         assertThat(requestedOperations).hasSize(2);
         assertThat(timeline()).last().isEqualTo("db1:3306 was not rejoined automatically: it has errant GTIDs");
     }

@@ -143,6 +143,17 @@ class SettingTest {
     }
 
     @Test
+    void aStoredCloneIsReadAsRebuildButCannotBeSet() {
+        assertThat(ConfiguredPolicy.DEFAULT
+                        .forCluster(Map.of("onReturn", "clone"))
+                        .values()
+                        .get(RecoveryKeys.AUTOMATIC_REJOIN))
+                .isEqualTo("rebuild");
+        assertThat(ConfiguredPolicy.DEFAULT.validationError("onReturn", "clone").orElseThrow())
+                .contains("rebuild");
+    }
+
+    @Test
     void ignoresUnknownSettingsAndValues() {
         assertThat(ConfiguredPolicy.DEFAULT
                         .forCluster(Map.of("noSuchSetting", "1", "onReturn", "sometimes"))

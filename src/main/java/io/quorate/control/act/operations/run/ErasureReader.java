@@ -105,7 +105,7 @@ record ErasureReader(
                     recipients(),
                     failure,
                     source.isPresent() && new LostBinlogTail(connections).isHeldBy(server, source.get()),
-                    !services.exportDirectory().get().isEmpty(),
+                    ErrantExport.canWriteIn(services.exportDirectory().get()),
                     Optional.empty());
             return Checked.of(
                     erasure.isOrReplacesRewind() && earlier.isEmpty() ? withReversibility(facts, gateway) : facts);

@@ -15,6 +15,8 @@ import io.quorate.model.gtid.OracleGtidSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -37,6 +39,22 @@ public record ErrantExport(InstanceKey server, BinaryLogs logs, Optional<BinlogC
 
     public ErrantExport(InstanceKey server, BinaryLogs logs) {
         this(server, logs, Optional.empty());
+    }
+
+    /** Whether this node may create files in the directory, or may create the directory. False for an empty name. */
+    public static boolean canWriteIn(String directory) {
+        try {
+            Path existing = Path.of(directory).toAbsolutePath();
+            while (existing != null && !Files.exists(existing)) {
+                existing = existing.getParent();
+            }
+            return !directory.isEmpty()
+                    && existing != null
+                    && Files.isDirectory(existing)
+                    && Files.isWritable(existing);
+        } catch (InvalidPathException _) {
+            return false;
+        }
     }
 
     /**

@@ -41,9 +41,9 @@ record UniqueTransactionExport(
         }
         String directory = services.exportDirectory().get();
         try {
-            return directory.isEmpty()
-                    ? failed("ErrantTransactionsDirectory is not set", Optional.empty())
-                    : save(Path.of(directory), unique);
+            return facts.canExport()
+                    ? save(Path.of(directory), unique)
+                    : failed("no file can be written in " + directory, Optional.empty());
         } catch (IOException | InvalidPathException e) {
             return failed("no file can be written in " + directory + ": " + e, Optional.empty());
         } catch (ServerException e) {
@@ -131,7 +131,7 @@ record UniqueTransactionExport(
 
     private Checked<Optional<Discard.Export>> failed(String reason, Optional<Discard.Export> partial) {
         if (erasure.needsExport()) {
-            return Checked.refused(DataLossRules.exportRefusal(erasure.server(), reason));
+            return Checked.refused(DataLossRules.exportRefusal(erasure, reason));
         }
         LOG.warn("Erasing {} without a complete export: {}", erasure.server(), reason);
         return Checked.of(partial);

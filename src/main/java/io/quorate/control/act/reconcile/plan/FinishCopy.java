@@ -63,8 +63,7 @@ final class FinishCopy {
                                         facts.policy(cluster).lostServers().rejoinMode())
                                 .filter(mode -> copy.isRewind()
                                         ? mode == RejoinMode.REWIND
-                                        : mode == RejoinMode.CLONE
-                                                || (mode == RejoinMode.REWIND && options.replacesRewind())
+                                        : (mode == RejoinMode.REWIND && options.replacesRewind())
                                                 || (mode == RejoinMode.REBUILD && !options.isExportOptional()))
                                 .isPresent());
     }

@@ -422,9 +422,7 @@ public record RecoveryPolicy(
         NEVER,
         /** The server becomes a replica of the current primary, if it has no errant transactions. */
         ATTACH,
-        /** As {@link #ATTACH}, but a server that cannot be attached is first overwritten with a clone. */
-        CLONE,
-        /** As {@link #CLONE}, but the server is overwritten only after its errant transactions have been exported. */
+        /** As {@link #ATTACH}, but a server that cannot be attached is overwritten, after an export. */
         REBUILD,
         /** As {@link #ATTACH}, but errant transactions that no client saw succeed are first exported and undone. */
         REWIND;

@@ -17,7 +17,7 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
         Instance server = facts.server();
         Instance source = facts.source().orElse(null);
         ReplicationChannel channel = server.channel().orElse(null);
-        if (!erasure.needsExport() || source == null || channel == null) {
+        if (erasure.copy().isEmpty() || !erasure.needsExport() || source == null || channel == null) {
             return Optional.empty();
         }
         // The source may have lost transactions from any binary log that it wrote before its restart.
@@ -48,13 +48,19 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
 
     /** The export covers the first reading. More transactions become unique if the source loses them in a restart. */
     Optional<Refusal> checkExported() {
-        if (erasure.copy().isEmpty() || erasure.needsEmptyServer()) {
+        if (erasure.copy().isEmpty()) {
+            return UniqueTransactions.of(facts)
+                    .filter(_ -> erasure.needsExport())
+                    .flatMap(this::obstacleToExport)
+                    .map(obstacle -> exportRefusal(erasure, obstacle));
+        }
+        if (erasure.needsEmptyServer()) {
             return Optional.empty();
         }
         UniqueTransactions covered = UniqueTransactions.of(planned).orElse(null);
         UniqueTransactions unique = UniqueTransactions.of(facts).orElse(null);
         if (covered == null || unique == null) {
-            return Optional.of(exportRefusal(erasure.server(), "the executed GTID sets are unknown"))
+            return Optional.of(exportRefusal(erasure, "the executed GTID sets are unknown"))
                     .filter(refusal -> erasure.needsExport());
         }
         if (!covered.includes(unique)) {
@@ -65,7 +71,7 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
         }
         return obstacleToExport(unique)
                 .filter(obstacle -> erasure.needsExport())
-                .map(obstacle -> exportRefusal(erasure.server(), obstacle));
+                .map(obstacle -> exportRefusal(erasure, obstacle));
     }
 
     private Optional<String> obstacleToExport(UniqueTransactions unique) {
@@ -73,7 +79,7 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
             return Optional.empty();
         }
         if (!facts.canExport()) {
-            return Optional.of("ErrantTransactionsDirectory is not set");
+            return Optional.of("the leader cannot write in ErrantTransactionsDirectory");
         }
         if (unique.hasDiverged() && erasure.needsProofOfFailure()) {
             return Optional.of("GTIDs have been reused, so an operator must check that the binary logs are complete");
@@ -85,11 +91,12 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
                 : Optional.empty();
     }
 
-    public static Refusal exportRefusal(InstanceKey server, String reason) {
+    public static Refusal exportRefusal(Erasure erasure, String reason) {
+        String command = erasure.copy().isPresent() ? "rebuild --erase" : "gtid-errant-reset-master";
         return new Refusal(
                 RefusalCode.ERRANT_TRANSACTIONS,
-                "the errant transactions of " + server + " cannot be exported: " + reason,
-                "fix the cause, or accept their loss with rebuild --erase --discard-errant");
+                "the errant transactions of " + erasure.server() + " cannot be exported: " + reason,
+                "fix the cause, or accept their loss with " + command + " --discard-errant");
     }
 
     /** The planner chose the donor by the same rules, but an export can take long. */

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.DestructiveStep;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.RewindStep;
+import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.control.act.operations.plan.provision.CopyOptions;
 import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
@@ -91,9 +92,11 @@ public record Erasure(Operation operation, DestructiveStep step, boolean isRevie
         return options().filter(options -> !options.mayErase()).isPresent();
     }
 
-    /** A reset of the binary logs keeps the rows, and asking for it discards the errant transactions. */
+    /** Whether the erasure is refused without a complete export. A purge keeps the rows and their GTIDs. */
     public boolean needsExport() {
-        return options().filter(options -> !options.isExportOptional()).isPresent();
+        return operation instanceof ForgetErrant reset
+                ? !reset.isExportOptional()
+                : options().filter(options -> !options.isExportOptional()).isPresent();
     }
 
     private Optional<CopyOptions> options() {

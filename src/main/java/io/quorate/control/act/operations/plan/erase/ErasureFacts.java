@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param recipients the servers that are receiving a copy of this one
  * @param failure present if an automatic copy is about to start and a recovery has left the server behind
  * @param holdsLostBinlogTail whether the server has received transactions that the source has lost in a restart
- * @param canExport whether {@code ErrantTransactionsDirectory} is set
+ * @param canExport whether this node can write in {@code ErrantTransactionsDirectory}
  * @param rewind present in the first reading for a rewind, if the errant transactions are known by GTID
  */
 public record ErasureFacts(

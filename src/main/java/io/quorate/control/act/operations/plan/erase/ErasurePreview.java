@@ -92,7 +92,8 @@ public record ErasurePreview(Erasure erasure, ErasureFacts facts) {
             return "it has no errant transactions";
         }
         if (!facts.canExport()) {
-            return "its " + unique.describe() + " are LOST, because ErrantTransactionsDirectory is not set";
+            return "its " + unique.describe()
+                    + " are LOST, because the leader cannot write in ErrantTransactionsDirectory";
         }
         return "its " + unique.describe() + " are first exported to ErrantTransactionsDirectory on the leader"
                 + (unique.hasDiverged() ? ", with all binary logs that it still has" : "")

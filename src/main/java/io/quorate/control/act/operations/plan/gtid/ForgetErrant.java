@@ -24,11 +24,17 @@ import java.util.Optional;
 /**
  * Removes a replica's errant transactions from {@code gtid_executed} by resetting its binary logs. The data that they
  * changed remains. Repeating the request completes an interrupted reset.
+ *
+ * @param isExportOptional whether to continue if the errant transactions cannot be exported
  */
-public record ForgetErrant(InstanceKey key) implements SingleServerOperation {
+public record ForgetErrant(InstanceKey key, boolean isExportOptional) implements SingleServerOperation {
 
     /** The server tag that holds the GTIDs to keep. It is set before the reset and removed after the restore. */
     public static final String RETAINED_GTIDS_TAG = "gtid-kept";
+
+    public ForgetErrant(InstanceKey key) {
+        this(key, /* isExportOptional= */ false);
+    }
 
     @Override
     public String name() {
@@ -37,7 +43,8 @@ public record ForgetErrant(InstanceKey key) implements SingleServerOperation {
 
     @Override
     public String describe() {
-        return "reset the errant GTIDs of " + key;
+        return "reset the errant GTIDs of " + key
+                + (isExportOptional ? ", even if their transactions cannot be exported" : "");
     }
 
     @Override

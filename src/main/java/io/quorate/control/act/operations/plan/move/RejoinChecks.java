@@ -143,7 +143,6 @@ public final class RejoinChecks {
                         RefusalCode.PURGED, reason, rebuildAdvice(pair.rejoiningServer(), pair.successor())));
     }
 
-    /** Names {@code rebuild}, because {@code rejoin --clone} goes on even if it cannot save the errant transactions. */
     public static String rebuildAdvice(Instance server, Instance successor) {
         return "replace all its data"
                 + (server.version().hasClonePlugin() ? ": " : " from a recent backup, or with a CopyProcesses hook: ")

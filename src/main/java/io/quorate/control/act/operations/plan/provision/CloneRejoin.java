@@ -19,7 +19,6 @@ import io.quorate.control.act.operations.plan.move.RejoinChecks;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.ServerVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,15 +67,14 @@ record CloneRejoin(Rejoin rejoin) {
                 : Optional.empty();
     }
 
-    /** @param mayUseHooks whether hooks may copy the data if the server has no clone plugin */
-    PlanningResult plan(CopyOptions options, boolean mayUseHooks, PlanContext planContext) {
+    /** Hooks copy the data if the server has no clone plugin. */
+    PlanningResult plan(CopyOptions options, PlanContext planContext) {
         String remedy = "if its data is wrong, run stop-replica " + rejoin.server() + " and then rebuild it";
         return rejoin.checkServers(planContext, remedy)
-                .check(pair -> mayUseHooks ? Optional.empty() : checkCloneSupported(pair))
                 .check(this::checkSuccessorUpToDate)
                 .plan(pair -> {
                     ServerVersion version = pair.rejoiningServer().version();
-                    boolean usesHooks = mayUseHooks && !version.hasClonePlugin();
+                    boolean usesHooks = !version.hasClonePlugin();
                     return new DonorChoice(
                                     new DonorRules(pair.rejoiningServer(), pair.successor(), planContext),
                                     other -> usesHooks
@@ -112,16 +110,6 @@ record CloneRejoin(Rejoin rejoin) {
                                         !RejoinChecks.isStoppedWithWaitingCommits(servers),
                                         planContext)),
                                 Prediction.of(rejoin.server(), rejoin.below())));
-    }
-
-    private static Optional<Refusal> checkCloneSupported(RejoinServers pair) {
-        return pair.positioning() == Positioning.ORACLE_GTID
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                        RefusalCode.CANNOT_REPLICATE,
-                        pair.rejoiningServer().key() + " is "
-                                + pair.rejoiningServer().version() + ", which has no clone plugin",
-                        "use rebuild with a CopyProcesses hook, or restore it from a backup"));
     }
 
     private static boolean isReceivingFromSuccessor(RejoinServers pair) {

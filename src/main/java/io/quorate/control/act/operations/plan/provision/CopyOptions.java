@@ -52,10 +52,10 @@ public record CopyOptions(
     }
 
     /** The options of a copy that the cluster's policy asks for. */
-    public static CopyOptions automatic(boolean isExportOptional, int maxBandwidth) {
+    public static CopyOptions automatic(int maxBandwidth) {
         return new CopyOptions(
                 /* mayErase= */ true,
-                isExportOptional,
+                /* isExportOptional= */ false,
                 Math.min(maxBandwidth, MAX_BANDWIDTH),
                 Optional.empty(),
                 /* isAutomatic= */ true);

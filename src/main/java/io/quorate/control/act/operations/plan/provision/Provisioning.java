@@ -14,8 +14,7 @@ import java.util.Optional;
  * Gives a server the cluster's data, by a copy of a donor or by a rewind, and makes it a replica. The planner decides how; the
  * erasure gate decides whether the server's data may be deleted.
  */
-public sealed interface Provisioning extends Operation
-        permits AddReplica, Rebuild, RejoinByClone, Rewind, ResumedCopy.RepeatCopy {
+public sealed interface Provisioning extends Operation permits AddReplica, Rebuild, Rewind, ResumedCopy.RepeatCopy {
 
     InstanceKey server();
 
@@ -48,7 +47,7 @@ public sealed interface Provisioning extends Operation
     default PlanningResult plan(PlanContext planContext) {
         return isRewind()
                 ? new RewindRejoin(rejoin()).plan(planContext)
-                : new CloneRejoin(rejoin()).plan(options(), !(this instanceof RejoinByClone), planContext);
+                : new CloneRejoin(rejoin()).plan(options(), planContext);
     }
 
     private Rejoin rejoin() {

@@ -23,7 +23,7 @@ public record RewindForecast(String problem, boolean canCopy, String remedy) {
      * What no probe shows.
      *
      * @param survey of the primary; empty if it has not been read
-     * @param canExport whether {@code ErrantTransactionsDirectory} is set
+     * @param canExport whether this node can write in {@code ErrantTransactionsDirectory}
      */
     public record Inputs(Optional<SchemaSurvey> survey, boolean hasCopyHooks, boolean canExport) {
         public static final Inputs NONE =
@@ -43,9 +43,9 @@ public record RewindForecast(String problem, boolean canCopy, String remedy) {
         Inputs inputs = rules.rewind();
         if (!inputs.canExport()) {
             return Optional.of(new RewindForecast(
-                    "ErrantTransactionsDirectory is not set, so a crashed primary could be neither rewound nor copied",
+                    "This node cannot write in ErrantTransactionsDirectory, so a crashed primary could be neither rewound nor copied",
                     /* canCopy= */ false,
-                    "Set it, or change the policy onReturn."));
+                    "Set that key to a directory that the node's user may write in."));
         }
         List<Lack> lacks = Stream.concat(
                         ofServers(topology).stream(), inputs.survey().flatMap(RewindForecast::ofTables).stream())

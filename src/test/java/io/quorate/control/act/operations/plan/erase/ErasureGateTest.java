@@ -194,6 +194,18 @@ class ErasureGateTest {
     }
 
     @Test
+    void aResetNeedsAnExportUnlessItDiscards() {
+        canExport = false;
+        ErasureFacts errant = facts("gtid=C:1-900,O:1");
+
+        assertThat(firstCheck(RESET, errant)).contains(RefusalCode.ERRANT_TRANSACTIONS);
+        assertThat(firstCheck(
+                        new Erasure(new ForgetErrant(SERVER, /* isExportOptional= */ true), RESET.step()), errant))
+                .isEmpty();
+        assertThat(firstCheck(PURGE, errant)).isEmpty();
+    }
+
+    @Test
     void transactionsThatTheSourceLosesAfterTheExportAreNotDiscarded() {
         assertThat(lastCheck(rebuild(DISCARD), facts(""), facts("gtid=C:1-899", "", "")))
                 .contains(RefusalCode.ERRANT_TRANSACTIONS);
@@ -255,8 +267,7 @@ class ErasureGateTest {
 
     @Test
     void anAutomaticCopyNeedsARecovery() {
-        assertThat(firstCheck(rebuild(CopyOptions.automatic(true, 0)), facts("")))
-                .contains(RefusalCode.WRONG_STATE);
+        assertThat(firstCheck(rebuild(CopyOptions.automatic(0)), facts(""))).contains(RefusalCode.WRONG_STATE);
     }
 
     @ParameterizedTest

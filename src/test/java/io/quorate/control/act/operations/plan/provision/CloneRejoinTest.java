@@ -19,7 +19,7 @@ class CloneRejoinTest {
             db1 gtid=1-907 read-only
             """;
 
-    private final RejoinByClone cloneRejoin = RejoinByClone.requested(key("db1"), key("db2"));
+    private final Rebuild cloneRejoin = new Rebuild(key("db1"), key("db2"), CopyOptions.automatic(0));
 
     @Test
     void clonesAReplicaOfTheSuccessorAndThenRejoins() {
@@ -42,7 +42,7 @@ class CloneRejoinTest {
                 3. Check that db1:3306 receives all transactions
                    db1:3306: compare its transactions with those of db2:3306 (at most 10 s)
                 """);
-        assertThat(cloneRejoin.describe()).contains("ALL DATA of db1:3306");
+        assertThat(cloneRejoin.describe()).contains("db1:3306", "ALL ITS DATA");
     }
 
     /** A clone can take hours, and a locked server cannot be failed over. */
@@ -77,7 +77,7 @@ class CloneRejoinTest {
 
     @Test
     void refusesAServerThatReplicates() {
-        assertThat(refusal(RejoinByClone.requested(key("db3"), key("db2")), TOPOLOGY))
+        assertThat(refusal(new Rebuild(key("db3"), key("db2"), cloneRejoin.options()), TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db2:3306");
     }
 
@@ -89,8 +89,8 @@ class CloneRejoinTest {
 
     @Test
     void requiresCloneCompatibleVersions() {
-        assertThat(refusal(cloneRejoin, "* version=8.0.16\n" + TOPOLOGY))
-                .startsWith("nobody: no clone donor is available for db1:3306: cloning needs MySQL 8.0.17 or later");
+        assertThat(CloneRejoin.versionMismatch(version("8.0.16"), version("8.0.16")))
+                .isPresent();
         assertThat(refusal(cloneRejoin, TOPOLOGY.replace("db1", "db1 version=8.0.32")))
                 .contains("8.0.32 cannot clone 8.0.31");
         assertThat(CloneRejoin.versionMismatch(version("8.0.41"), version("8.0.37")))
