@@ -41,8 +41,8 @@ public record ClientSettings(
     /**
      * Creates settings with the default timeouts.
      *
-     * @param endpoints base URLs such as {@code http://db1:3000}; one string may hold several, separated by whitespace.
-     *     A user and password before an {@code @} become credentials
+     * @param endpoints base URLs such as {@code https://db1:3000}; one string may hold several, separated by whitespace.
+     *     An address without a scheme uses HTTPS, unless it is a loopback address. A user and password before an {@code @} become credentials
      */
     public static ClientSettings of(String... endpoints) {
         List<URI> addresses = new ArrayList<>();
@@ -78,12 +78,14 @@ public record ClientSettings(
 
     /**
      * Returns the settings for talking to one node. If its address is not among {@link #endpoints}, for example because
-     * another node advertised it, the result has no API token or access token.
+     * another node advertised it, the result has no API token or access token. It has no credentials at all if they
+     * would leave HTTPS.
      */
     public ClientSettings forNode(URI endpoint) {
+        boolean leavesHttps = !isHttps(endpoint) && endpoints.stream().allMatch(ClientSettings::isHttps);
         List<Credentials> nodeCredentials = credentials.stream()
                 .filter(header ->
-                        endpoints.contains(endpoint) || header.tokenSecret().isEmpty())
+                        endpoints.contains(endpoint) || (header.tokenSecret().isEmpty() && !leavesHttps))
                 .toList();
         return new ClientSettings(
                 List.of(endpoint),
@@ -94,6 +96,10 @@ public record ClientSettings(
                 readTimeout,
                 changeTimeout,
                 patience);
+    }
+
+    private static boolean isHttps(URI endpoint) {
+        return "https".equalsIgnoreCase(endpoint.getScheme());
     }
 
     public ClientSettings withTls(SSLContext context) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Parses the base URLs of nodes as users write them. */
@@ -14,6 +15,9 @@ public final class Endpoints {
 
     /** The conventional scheme for HTTP over a Unix socket. The authority is the percent-encoded socket path. */
     private static final String UNIX_SCHEME = "http+unix://";
+
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?(/.*)?");
 
     private Endpoints() {}
 
@@ -29,7 +33,7 @@ public final class Endpoints {
             String prefix = colon < 0 ? "" : socketAndPrefix.substring(colon + 1);
             return URI.create(UNIX_SCHEME + ApiPath.query(path) + prefix + "/api");
         }
-        String url = text.contains("://") ? text : "http://" + text;
+        String url = withScheme(text);
         while (url.endsWith("/")) {
             url = url.substring(0, url.length() - 1);
         }
@@ -43,6 +47,14 @@ public final class Endpoints {
             throw new IllegalArgumentException(invalidAddressMessage(text));
         }
         return uri;
+    }
+
+    /** Completes an address that has no scheme: with {@code http://} on loopback, and {@code https://} elsewhere. */
+    public static String withScheme(String address) {
+        if (address.contains("://")) {
+            return address;
+        }
+        return (LOOPBACK.matcher(address).matches() ? "http://" : "https://") + address;
     }
 
     /** The Unix socket that the address names; empty when it names a host. */

@@ -137,7 +137,7 @@ final class DriverUrl {
         if (!text(Option.KEY_FILE).isEmpty() && text(Option.CERTIFICATE_FILE).isEmpty()) {
             throw SqlErrors.badSetting(Option.KEY_FILE.key + " needs " + Option.CERTIFICATE_FILE.key);
         }
-        String scheme = flag(Option.TLS) || hasTlsFiles ? "https://" : "http://";
+        String scheme = scheme(hasTlsFiles);
         String token = text(Option.TOKEN);
         if (token.isEmpty() && text(Option.TOKEN_FILE).isEmpty()) {
             token = System.getenv().getOrDefault("QUORATE_TOKEN", "").strip();
@@ -159,6 +159,14 @@ final class DriverUrl {
         } catch (IllegalArgumentException e) {
             throw SqlErrors.badSetting(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Empty if the URL leaves the choice to the client, which decides for each address. */
+    private String scheme(boolean hasTlsFiles) throws SQLException {
+        if (text(Option.TLS).isEmpty()) {
+            return hasTlsFiles ? "https://" : "";
+        }
+        return flag(Option.TLS) || hasTlsFiles ? "https://" : "http://";
     }
 
     private static List<ServerKey> addresses(String list, int defaultPort, String what) throws SQLException {

@@ -6,7 +6,7 @@ enum Option {
     TOKEN_FILE("quorateTokenFile", "", "A file with the token. It is read again for each new stream."),
     USER("quorateUser", "", "The user for nodes with basic authentication, in place of a token."),
     PASSWORD("quoratePassword", "", "The password of that user."),
-    TLS("quorateTls", "false", "Whether the nodes use HTTPS."),
+    TLS("quorateTls", "", "Whether the nodes use HTTPS. By default, all do except those on loopback."),
     CA_FILE("quorateCaFile", "", "A PEM file with the CA of the nodes. Implies HTTPS."),
     CERTIFICATE_FILE("quorateCertificateFile", "", "A PEM file with a client certificate. Implies HTTPS."),
     KEY_FILE("quorateKeyFile", "", "The PKCS #8 key of the client certificate."),

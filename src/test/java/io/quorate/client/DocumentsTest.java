@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,11 +146,26 @@ class DocumentsTest {
     @ParameterizedTest
     @CsvSource({
         "127.0.0.1:3000,http://127.0.0.1:3000/api",
+        "LocalHost:3000,http://LocalHost:3000/api",
+        "[::1]:3000/prefix,http://[::1]:3000/prefix/api",
+        "db1:3000,https://db1:3000/api",
+        "me:secret@10.0.0.1:3000,https://10.0.0.1:3000/api",
+        "127.0.0.1.example.com,https://127.0.0.1.example.com/api",
         "http://db1:3000/,http://db1:3000/api",
         "https://db1/prefix/api/,https://db1/prefix/api"
     })
     void normalizesEndpointAddresses(String text, String address) {
         assertThat(ClientSettings.of(text).endpoints()).hasToString("[" + address + "]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://me:secret@db1, http://db2/api, 0",
+        "https://me:secret@db1, https://db2/api, 1",
+        "http://me:secret@db1, http://db2/api, 1"
+    })
+    void aPasswordGoesToAnAdvertisedHttpAddressOnlyIfTheUserChoseHttp(String given, URI advertised, int credentials) {
+        assertThat(ClientSettings.of(given).forNode(advertised).credentials()).hasSize(credentials);
     }
 
     @Test

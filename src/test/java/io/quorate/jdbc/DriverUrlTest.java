@@ -16,6 +16,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DriverUrlTest {
@@ -46,6 +47,20 @@ class DriverUrlTest {
         assertThat(url.vendorUrl(new ServerKey("::2", 3306)))
                 .isEqualTo("jdbc:mariadb://[::2]:3306/orders?a=%26&socketTimeout=5");
         assertThat(url.vendorProperties()).isEqualTo(Map.of("user", "app"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1, '', https://n1:3000/api",
+        "n1, quorateTls=, https://n1:3000/api",
+        "n1, quorateTls=false, http://n1:3000/api",
+        "127.0.0.1, '', http://127.0.0.1:3000/api",
+        "127.0.0.1, quorateCaFile=ca.crt, https://127.0.0.1:3000/api"
+    })
+    void usesHttpsUnlessTheNodeIsLocalOrTlsIsStatedOff(String node, String query, URI endpoint) throws SQLException {
+        DriverUrl url = new DriverUrl("jdbc:quorate:mysql://" + node + "/shop?" + query, new Properties());
+
+        assertThat(url.nodes().endpoints()).containsExactly(endpoint);
     }
 
     @ParameterizedTest

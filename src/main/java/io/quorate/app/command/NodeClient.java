@@ -32,7 +32,7 @@ final class NodeClient {
     @Option(
             names = {"-u", "--url"},
             paramLabel = "URL",
-            description = "The URL of any node, such as http://node1:3000. Default: the first URL in QUORATE_API or "
+            description = "The URL of any node, such as https://node1:3000. Default: the first URL in QUORATE_API or "
                     + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
     private Optional<String> url = Optional.empty();
 
@@ -222,8 +222,7 @@ final class NodeClient {
             throw new IllegalArgumentException(
                     address + " is a Unix socket, and this command needs a TCP address: --url http://HOST:PORT");
         }
-        String withScheme = address.contains("://") ? address : "http://" + address;
-        return withScheme.replaceAll("/+$", "").replaceAll("/api$", "");
+        return Endpoints.withScheme(address).replaceAll("/+$", "").replaceAll("/api$", "");
     }
 
     private static Optional<String> firstUrlInVariable(String name) {

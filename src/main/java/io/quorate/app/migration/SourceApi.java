@@ -30,7 +30,7 @@ public final class SourceApi {
     /** @param credentials the default credentials; a user name and password in the URL take precedence */
     public SourceApi(HttpClient client, String url, Optional<Credentials> credentials) {
         this.client = client;
-        this.baseUrl = Endpoints.withoutPassword(url).replaceFirst("(/api)?/*$", "") + "/api";
+        this.baseUrl = Endpoints.withScheme(Endpoints.withoutPassword(url)).replaceFirst("(/api)?/*$", "") + "/api";
         this.credentials = Endpoints.credentials(url).or(() -> credentials);
     }
 

@@ -20,9 +20,9 @@ class NodeClientTest {
     }
 
     @Test
-    void takesCredentialsFromTheUserOptionAndDefaultsToHttp() {
+    void takesCredentialsFromTheUserOptionAndDefaultsToHttps() {
         NodeClient client = parse("--url", "node1:3000", "--user", "ann:a:b");
-        assertThat(client.baseUrl()).isEqualTo("http://node1:3000");
+        assertThat(client.baseUrl()).isEqualTo("https://node1:3000");
         assertThat(client.credentials()).contains(Credentials.basic("ann", "a:b"));
     }
 }
