@@ -9,7 +9,7 @@ image:
 # Required: an existing Secret with the keys topology-password and http-password.
 credentialsSecret: ""
 
-# An existing Secret with tls.crt, tls.key and ca.crt. Enables TLS for HTTP and Raft.
+# Required: an existing Secret with tls.crt, tls.key and ca.crt, for HTTP and Raft.
 tlsSecret: ""
 
 # 3 or 5.
@@ -20,6 +20,7 @@ config:
   MySQLTopologyUser: quorate
   HTTPAuthUser: admin
   RecoverMasterClusterFilters: ["*"]
+  Durability: lossless
   FailureAgreement: quorum
 
 storage:

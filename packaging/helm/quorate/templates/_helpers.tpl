@@ -48,6 +48,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   "SSLCertFile" "/etc/quorate-tls/tls.crt"
   "SSLPrivateKeyFile" "/etc/quorate-tls/tls.key"
   "SSLCAFile" "/etc/quorate-tls/ca.crt") }}
+{{- else if not (and (eq (toString .Values.config.UseSSL) "false") (eq (toString .Values.config.RaftTLSEnabled) "false")) }}
+{{- fail "Set tlsSecret to a Secret with the keys tls.crt, tls.key and ca.crt. To send passwords and Raft messages unencrypted instead, set config.UseSSL and config.RaftTLSEnabled to false. Read docs/kubernetes.md before you turn on TLS for running pods" }}
 {{- end }}
 {{- mergeOverwrite $config .Values.config | toPrettyJson }}
 {{- end }}

@@ -71,7 +71,7 @@ spec:
             - name: QUORATE_AUTH_USER
               value: {{ quote .Values.config.HTTPAuthUser }}
             - name: QUORATE_API
-              value: "http{{ if .Values.tlsSecret }}s{{ end }}://$(POD_NAME).{{ include "quorate.peerDomain" . }}:3000{{ .Values.config.URLPrefix }}"
+              value: "http{{ if ne (toString .Values.config.UseSSL) "false" }}s{{ end }}://$(POD_NAME).{{ include "quorate.peerDomain" . }}:3000{{ .Values.config.URLPrefix }}"
             {{- if .Values.tlsSecret }}
             - name: QUORATE_CA
               value: /etc/quorate-tls/ca.crt

@@ -4,6 +4,7 @@ import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +53,15 @@ class ShippedFilesTest {
     void anUnsetVariableDoesNotOpenAPortWithAnEmptyPassword(Path file) {
         assertThat(load(file, Map.of()).configuration().map(SecurityChecks::of).orElse(List.of()))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void aFileThatTurnsOnFailoverIsLossless(Path file) {
+        Configuration config = load(file, SECRETS).configuration().orElseThrow();
+        boolean failsOver =
+                !config.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS).isEmpty();
+        assertThat(config.get(DurabilityKeys.DURABILITY).equals("lossless")).isEqualTo(failsOver);
     }
 
     /** dpkg replaces an unmodified file without asking, so a change here would change running installations. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.LongTestSlices;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class HelmChartIT {
 
     private static final String CHART = "packaging/helm/quorate";
-    private static final String REQUIRED_VALUES = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String REQUIRED_VALUES =
+            "--set=image.repository=quorate,credentialsSecret=credentials,tlsSecret=tls";
     private static final String DOMAIN = ".quorate-peers.databases.svc.cluster.local";
     private static final String USER = "10001:10001";
 
@@ -39,7 +41,6 @@ class HelmChartIT {
         api = new KubernetesApi(folder);
         api.start();
         api.run("helm", "install", "quorate", CHART, REQUIRED_VALUES);
-        api.run("helm", "upgrade", "quorate", CHART, REQUIRED_VALUES, "--set=tlsSecret=tls", "--no-hooks");
     }
 
     @AfterAll
@@ -52,7 +53,7 @@ class HelmChartIT {
         api.run("helm", "lint", "--strict", CHART, REQUIRED_VALUES);
         String manifests = renderChart("replicas=3");
         validate(manifests);
-        validate(renderChart("replicas=5,tlsSecret=tls,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
+        validate(renderChart("replicas=5,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
                 + "zoneSpread=ScheduleAnyway,podAnnotations.a=b,nodeSelector.a=b,extraEnv[0].name=A,extraEnv[0].value=b,"
                 + "extraVolumes[0].name=hooks,extraVolumes[0].configMap.name=hooks,"
                 + "extraVolumeMounts[0].name=hooks,extraVolumeMounts[0].mountPath=/hooks"));
@@ -69,6 +70,24 @@ class HelmChartIT {
                 List.of("replicas=2", "replica=3", "credentialsSecret=", "image.repository=", "zoneSpread=no")) {
             assertThatThrownBy(() -> renderChart(value)).as(value).isInstanceOf(IllegalStateException.class);
         }
+    }
+
+    @Test
+    void usesTlsOnBothPortsUnlessEachIsStatedOff() throws IOException {
+        JsonNode config = new ObjectMapper()
+                .readTree(api.get("configmap/quorate")
+                        .at("/data/quorate.conf.json")
+                        .asText());
+        assertThat(config.path("UseSSL").asBoolean()).isTrue();
+        assertThat(config.path("RaftTLSEnabled").asBoolean()).isTrue();
+        assertThat(config.path("Durability").asText()).isEqualTo("lossless");
+        assertThat(renderChart("replicas=3")).doesNotContain("http://");
+
+        for (String values : List.of("", ",config.UseSSL=false", ",config.RaftTLSEnabled=false")) {
+            assertThatThrownBy(() -> renderChart("tlsSecret=" + values)).hasMessageContaining("Set tlsSecret");
+        }
+        assertThat(renderChart("tlsSecret=,config.UseSSL=false,config.RaftTLSEnabled=false"))
+                .contains("\"UseSSL\": false", "\"RaftTLSEnabled\": false", "http://$(POD_NAME)");
     }
 
     @Test

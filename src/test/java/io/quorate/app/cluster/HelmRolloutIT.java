@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class HelmRolloutIT {
 
     private static final String CHART = "packaging/helm/quorate";
-    private static final String REQUIRED_VALUES = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String REQUIRED_VALUES =
+            "--set=image.repository=quorate,credentialsSecret=credentials,tlsSecret=tls";
     private static final String CHANGED_VALUE = "--set=config.Debug=true";
     private static final String ON_DELETE_PATCH =
             "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\",\"rollingUpdate\":null}}}";

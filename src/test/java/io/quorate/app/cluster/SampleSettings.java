@@ -14,7 +14,11 @@ public final class SampleSettings {
 
     private SampleSettings() {}
 
-    /** Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. */
+    /**
+     * Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. Only
+     * the recommended sample keeps its {@code Durability}, because the tests of the others set up replication
+     * themselves.
+     */
     public static Map<String, String> withoutListenerSettings(String sampleFileName) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         JsonMapper.builder()
@@ -25,6 +29,9 @@ public final class SampleSettings {
                 .properties()
                 .forEach(entry -> settings.put(entry.getKey(), entry.getValue().toString()));
         settings.keySet().removeIf(key -> key.matches(LISTENER_KEYS));
+        if (!sampleFileName.equals("quorate-recommended.conf.json")) {
+            settings.remove("Durability");
+        }
         return settings;
     }
 }
