@@ -1,6 +1,5 @@
 package io.quorate.config;
 
-import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.ProcessKeys;
 import java.util.Optional;
 
@@ -25,10 +24,6 @@ final class MonitoringChecks {
         if (address.isEmpty()) {
             checks.error(
                     ProcessKeys.JMX_LISTEN_ADDRESS, "JmxListenAddress must be host:port, such as \"127.0.0.1:9010\"");
-        } else if (!address.get().isLoopback() && !config.get(HttpSecurityKeys.USE_SSL)) {
-            checks.warn(
-                    ProcessKeys.JMX_LISTEN_ADDRESS,
-                    "JmxListenAddress exposes the JMX password unencrypted; set UseSSL, or listen on 127.0.0.1");
         }
         if (config.get(ProcessKeys.JMX_USER).isEmpty()) {
             checks.error(

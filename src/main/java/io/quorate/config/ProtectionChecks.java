@@ -113,6 +113,13 @@ final class ProtectionChecks {
                     TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE);
         }
         String consul = config.get(PublishingKeys.CONSUL_ADDRESS);
+        if (config.get(PublishingKeys.CONSUL_SCHEME).equals("https") && consul.startsWith("http://")) {
+            report(
+                    false,
+                    PublishingKeys.CONSUL_SCHEME,
+                    "has no effect; write ConsulAddress without http://",
+                    PublishingKeys.CONSUL_ADDRESS);
+        }
         if (!config.get(PublishingKeys.CONSUL_SCHEME).equals("https") && !consul.startsWith("https://")) {
             reportIfSet(
                     isUnusedOrPlaintext(consul) || config.isExplicitlySet(PublishingKeys.CONSUL_SCHEME),

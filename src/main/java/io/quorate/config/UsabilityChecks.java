@@ -143,9 +143,10 @@ public final class UsabilityChecks {
                 + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy's URL";
         if (!config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             warn(ProcessKeys.LISTEN_SOCKET, problem);
-        } else if (NodeAddress.parse(config.get(ProcessKeys.LISTEN_ADDRESS), 0)
-                .filter(NodeAddress::isLoopback)
-                .isPresent()) {
+        } else if (config.isExplicitlySet(ProcessKeys.LISTEN_ADDRESS)
+                && NodeAddress.parse(config.get(ProcessKeys.LISTEN_ADDRESS), 0)
+                        .filter(NodeAddress::isLoopback)
+                        .isPresent()) {
             warn(ProcessKeys.LISTEN_ADDRESS, problem);
         }
     }

@@ -83,6 +83,9 @@ final class DemoConfiguration {
             values.remove("MySQLTopologyBindAddress");
             values.put("ListenAddress", host.address() + ":" + DEFAULT_PORT);
             values.put("RaftBind", host.address() + ":" + raftPort);
+            // Only this machine can reach the addresses of the network namespaces.
+            values.put("AuthenticationMethod", "none");
+            values.put("RaftTLSEnabled", false);
             values.put(
                     "RaftNodes",
                     hosts.stream().map(peer -> peer.address() + ":" + raftPort).toList());

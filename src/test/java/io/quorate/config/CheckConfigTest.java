@@ -65,7 +65,8 @@ class CheckConfigTest {
             0 | AuditLogFile              | "AuditLogFile": "a.json/audit.log"
             0 | ListenSocket              | "ListenSocket": "a.json/quorate.sock"
             0 | ListenAddress             | "RaftEnabled": true, "RaftDataDir": "raft", "RaftBind": "10.0.0.1", \
-            "RaftNodes": ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
+            "RaftTLSEnabled": false, "RaftNodes": ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
+            1 | AuthenticationMethod      | "ListenAddress": ":3000"
             1 | MySQLOrchestratorDatabase | "BackendDB": "mysql", "MySQLOrchestratorUser": "quorate"
             1 | MySQLOrchestratorUser     | "BackendDB": "mysql", "MySQLOrchestratorDatabase": "quorate"
             """)

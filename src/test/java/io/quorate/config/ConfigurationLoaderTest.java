@@ -30,7 +30,7 @@ class ConfigurationLoaderTest {
         assertThat(result.files()).isEmpty();
         assertThat(result.findings()).isEmpty();
         assertThat(result.configuration().orElseThrow().get(ProcessKeys.LISTEN_ADDRESS))
-                .isEqualTo(":3000");
+                .isEqualTo("127.0.0.1:3000");
     }
 
     @Test

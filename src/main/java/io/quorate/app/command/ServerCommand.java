@@ -74,7 +74,9 @@ public final class ServerCommand implements Callable<Integer> {
         if (configuration.isEmpty()) {
             return 1;
         }
-        SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
+        if (!printAndCheckFindings(SecurityChecks.of(configuration.get()))) {
+            return 1;
+        }
         TlsFileChecks.checkAtStartup(configuration.get())
                 .forEach(spec.commandLine().getErr()::println);
         if (!printAndCheckFindings(UsabilityChecks.of(configuration.get(), Path.of("")))
@@ -124,8 +126,15 @@ public final class ServerCommand implements Callable<Integer> {
                 : configuration;
     }
 
+    /** Rejects files whose ports are unprotected, because the node would not start with them again. */
     private LoadResult rereadConfiguration() {
         LoadResult loadResult = configFiles.read();
+        List<Finding> securityErrors = loadResult.configuration().map(SecurityChecks::of).orElse(List.of()).stream()
+                .filter(Finding::isError)
+                .toList();
+        if (!securityErrors.isEmpty()) {
+            return new LoadResult(Optional.empty(), securityErrors, loadResult.files());
+        }
         return new LoadResult(
                 loadResult.configuration().map(this::withCommandLineFlags), loadResult.findings(), loadResult.files());
     }

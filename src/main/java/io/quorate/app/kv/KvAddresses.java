@@ -6,11 +6,11 @@ import java.util.Set;
 /**
  * A node's addresses, with hraftd's defaults applied. If only one of the HTTP and Raft addresses is given, the other is
  * derived from it: the Raft port is the HTTP port plus 1000. For an empty or wildcard host, the node advertises this
- * machine's address. An explicit host is used as given.
+ * machine's address. An explicit host is used as given. Without either address, the node listens on loopback.
  *
  * @param http the advertised HTTP {@code host:port}
  * @param raft the advertised Raft {@code host:port}
- * @param listen the HTTP bind address; all interfaces if no host was given
+ * @param listen the HTTP bind address; all interfaces if an option gives only a port
  */
 public record KvAddresses(String http, String raft, String listen) {
 
@@ -39,10 +39,10 @@ public record KvAddresses(String http, String raft, String listen) {
         }
         String httpHost = http.map(KvAddresses::host)
                 .or(() -> raft.map(KvAddresses::host))
-                .orElse("");
+                .orElse("127.0.0.1");
         String raftHost = raft.map(KvAddresses::host).orElse(httpHost);
-        boolean bindsAllInterfaces =
-                WILDCARD_HOSTS.contains(httpHost) || (http.isEmpty() && httpHost.equals(localAddress));
+        boolean bindsAllInterfaces = WILDCARD_HOSTS.contains(httpHost)
+                || (http.isEmpty() && raft.isPresent() && httpHost.equals(localAddress));
         if (httpPort == raftPort && (isLocal(httpHost, localAddress) || httpHost.equals(raftHost))) {
             throw new IllegalArgumentException(
                     "--haddr and --raddr both have the port " + httpPort + "; HTTP and Raft need different ports");
@@ -99,6 +99,11 @@ public record KvAddresses(String http, String raft, String listen) {
     /** Fills in the host of an {@code --rjoin} entry that has none. */
     public static String withDefaultHost(String entry, String localAddress) {
         return (host(entry).isEmpty() ? localAddress : host(entry)) + ":" + port("--rjoin", entry);
+    }
+
+    /** Whether the host of the address is a loopback host. */
+    static boolean isLoopback(String address) {
+        return LOOPBACK_HOSTS.contains(host(address));
     }
 
     private static boolean isLocal(String host, String localAddress) {

@@ -7,6 +7,7 @@ import io.quorate.app.process.ConsoleOutput;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.SafetySettings;
+import io.quorate.config.SecurityChecks;
 import io.quorate.consensus.journal.JournalCheck;
 import io.quorate.consensus.log.NodeCluster;
 import io.quorate.consensus.log.NodeClusterStatus;
@@ -79,6 +80,7 @@ final class NodeHealth implements HealthMonitor.Host {
             checks.add(journalCheck(system));
         }
         checks.add(this::checkReload);
+        checks.add(this::checkAuthentication);
         Supplier<SafetySettings> settings = configuration.derive(SafetySettings::of);
         Optional<PeerReports> peerReports = channel.filter(unusedChannel -> isRaft())
                 .map(peers -> PeerReports.serve(peers, () -> settings.get().checksums()));
@@ -139,6 +141,13 @@ final class NodeHealth implements HealthMonitor.Host {
                         new HealthProblem(
                                 Code.RELOAD_FAILED,
                                 "the node has rejected its configuration files; correct the errors that its log names, and reload it"))
+                : Optional.empty();
+    }
+
+    private Optional<HealthProblem> checkAuthentication() {
+        return SecurityChecks.isOpenToOtherHosts(configuration.current())
+                ? Optional.of(new HealthProblem(
+                        Code.NO_AUTHENTICATION, "other hosts can use the API without a login; see docs/security.md"))
                 : Optional.empty();
     }
 

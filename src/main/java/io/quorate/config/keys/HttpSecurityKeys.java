@@ -22,10 +22,11 @@ public final class HttpSecurityKeys {
     public static final Key<String> AUTHENTICATION_METHOD = AREA.choice(
                     "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "users", "oauth")
             .requiresRestart()
-            .doc("HTTP [authentication](security.md#authentication): `users` ([named users](users.md) with roles),"
-                    + " `basic` (one account), `multi` (that"
-                    + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
-                    + " header) or `token`; empty = none.");
+            .doc(
+                    "HTTP [authentication](security.md#authentication): `users` ([named users](users.md) with roles),"
+                            + " `basic` (one account), `multi` (that"
+                            + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
+                            + " header) or `token`; empty = none. Must be stated unless `ListenAddress` is a loopback address.");
     public static final Key<String> HTTP_AUTH_USER = AREA.text("HTTPAuthUser")
             .requiresRestart()
             .doc("User name for `basic` and `multi` authentication. With `token` authentication, this is the"
@@ -49,7 +50,7 @@ public final class HttpSecurityKeys {
     public static final Key<Boolean> USE_SSL = AREA.flag("UseSSL", false)
             .requiresRestart()
             .doc("Serve HTTPS (TLS 1.2 or newer) on `ListenAddress`. After the certificate files are"
-                    + " renewed, new connections use the new certificate.");
+                    + " renewed, new connections use the new certificate. Must be stated if logins cross a network.");
     public static final Key<Boolean> USE_MUTUAL_TLS = AREA.flag("UseMutualTLS", false)
             .requiresRestart()
             .doc("Require client certificates and check their organizational unit.");

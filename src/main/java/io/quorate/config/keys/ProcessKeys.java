@@ -13,10 +13,10 @@ public final class ProcessKeys {
     public static final Key<Boolean> ENABLE_SYSLOG = AREA.flag("EnableSyslog", false)
             .requiresRestart()
             .doc("Also send log lines of level INFO and above to the local syslog.");
-    public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
+    public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", "127.0.0.1:3000")
             .requiresRestart()
             .doc("Listen address of the web UI and API, `[host]:port`. Without a host, the node listens on"
-                    + " all addresses.");
+                    + " all addresses. An address other than loopback needs a stated `AuthenticationMethod`.");
     public static final Key<String> LISTEN_SOCKET = AREA.text("ListenSocket")
             .requiresRestart()
             .doc("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need" + " TCP.");
@@ -89,7 +89,8 @@ public final class ProcessKeys {
     public static final Key<String> JMX_LISTEN_ADDRESS = AREA.text("JmxListenAddress")
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("`host:port` for remote JMX; empty = off. Needs `JmxUser` and `JmxPassword`.");
+            .doc(
+                    "`host:port` for remote JMX; empty = off. Needs `JmxUser` and `JmxPassword`. An address other than loopback also needs a stated `UseSSL`.");
     public static final Key<String> JMX_USER =
             AREA.text("JmxUser").from(Origin.QUORATE).requiresRestart().doc("User name for remote JMX.");
     public static final Key<Secret> JMX_PASSWORD =

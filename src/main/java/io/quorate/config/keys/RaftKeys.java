@@ -106,7 +106,7 @@ public final class RaftKeys {
     public static final Key<Boolean> RAFT_TLS_ENABLED = AREA.flag("RaftTLSEnabled", false)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Use mutual TLS for Raft traffic.");
+            .doc("Use mutual TLS for Raft traffic. Must be stated unless `RaftBind` is a loopback address.");
     public static final Key<String> RAFT_TLS_PRIVATE_KEY_FILE = AREA.text("RaftTLSPrivateKeyFile")
             .from(Origin.QUORATE)
             .requiresRestart()

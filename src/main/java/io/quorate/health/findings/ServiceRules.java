@@ -30,6 +30,7 @@ final class ServiceRules {
             Code.MEMBER_UNREACHABLE,
             Code.TOKEN_EXPIRING,
             Code.SETTINGS_DIFFER,
+            Code.NO_AUTHENTICATION,
             Code.BACKEND_NOT_SHARED);
 
     /**
@@ -75,6 +76,7 @@ final class ServiceRules {
                         .toList())
                 .ifPresent(findings::add);
         differingSettings(facts.health()).ifPresent(findings::add);
+        noAuthentication(facts).ifPresent(findings::add);
         if (facts.health().problems().stream().anyMatch(problem -> problem.code() == Code.BACKEND_NOT_SHARED)) {
             findings.add(
                     DraftFinding.of(
@@ -107,7 +109,7 @@ final class ServiceRules {
                             .withSubject(member.id()))
                     : List.of();
         }
-        String name = member.id().isEmpty() ? facts.node().hostname() : member.id();
+        String name = nameOf(facts, member);
         boolean isNeededForFailover = member.isLeader() || !facts.health().canFailOver();
         return member.knownProblems().stream()
                 .filter(problem -> !COVERED_PROBLEMS.contains(problem.code()))
@@ -133,6 +135,28 @@ final class ServiceRules {
                                 "Run quorate check-config on node " + node
                                         + ", correct the errors, and reload the node."))
                 .withSubject(node);
+    }
+
+    private static Optional<DraftFinding> noAuthentication(ServiceFacts facts) {
+        List<String> nodes = facts.health().members().stream()
+                .filter(member ->
+                        member.knownProblems().stream().anyMatch(problem -> problem.code() == Code.NO_AUTHENTICATION))
+                .map(member -> nameOf(facts, member))
+                .sorted()
+                .toList();
+        return nodes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        DraftFinding.of(
+                                FindingCode.NO_AUTHENTICATION,
+                                "Any host can use the API of " + String.join(", ", nodes) + " without a login.",
+                                Actions.instruction(
+                                        Kind.NONE,
+                                        "Set AuthenticationMethod to \"users\", or set UseMutualTLS, or listen on 127.0.0.1; see docs/security.md.")));
+    }
+
+    private static String nameOf(ServiceFacts facts, MemberHealth member) {
+        return member.id().isEmpty() ? facts.node().hostname() : member.id();
     }
 
     /** Every node that differs reports it. The first by name speaks for all, so that each node shows the same finding. */

@@ -135,6 +135,10 @@ public enum FindingCode {
     RELOAD_FAILED(WARNING, OUTSIDE, "A node has rejected its configuration file, and would not start with it."),
     SETTINGS_DIFFER(
             WARNING, OUTSIDE, "The nodes differ in a safety setting, so a change of leader changes what Quorate does."),
+    NO_AUTHENTICATION(
+            WARNING,
+            OUTSIDE,
+            "A node listens on a network address, and asks for no login or trusts a proxy's header from any host."),
     BACKEND_NOT_SHARED(
             CRITICAL,
             OUTSIDE,

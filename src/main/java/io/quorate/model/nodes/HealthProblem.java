@@ -47,7 +47,9 @@ public record HealthProblem(Code code, String message) {
         CERTIFICATE_EXPIRING(Impact.NONE),
         TOKEN_EXPIRING(Impact.NONE),
         RELOAD_FAILED(Impact.NONE),
-        SETTINGS_DIFFER(Impact.NONE);
+        SETTINGS_DIFFER(Impact.NONE),
+        /** Other hosts can use the HTTP port without proving who they are. */
+        NO_AUTHENTICATION(Impact.NONE);
 
         private final Impact impact;
 

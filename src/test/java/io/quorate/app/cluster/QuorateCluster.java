@@ -95,6 +95,9 @@ public final class QuorateCluster implements AutoCloseable {
         settings.put(
                 "HTTPAdvertise",
                 NodeConfigFile.jsonString("http://" + nodeHost.peerAddress() + ":" + network.httpPort()));
+        settings.put("AuthenticationMethod", NodeConfigFile.jsonString("none"));
+        settings.put("UseSSL", "false");
+        settings.put("RaftTLSEnabled", "false");
         settings.put("RaftEnabled", "true");
         settings.put(
                 "RaftDataDir",

@@ -25,6 +25,8 @@ public final class SharedBackendNodes {
         settings.put("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
         settings.put("MySQLOrchestratorPassword", NodeConfigFile.jsonString(SharedLogs.PASSWORD));
         settings.put("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"));
+        settings.put("AuthenticationMethod", NodeConfigFile.jsonString("none"));
+        settings.put("UseSSL", "false");
         settings.putAll(options.settings());
         QuorateCluster cluster = QuorateCluster.of(network, options);
         for (ClusterNode node : cluster.nodes()) {

@@ -168,6 +168,14 @@ class ServiceFindingsTest {
     }
 
     @Test
+    void nodesWithoutALoginAreOneWarning() {
+        setNodes(node("n1", true), node("n2", true, Code.NO_AUTHENTICATION), node("n3", true, Code.NO_AUTHENTICATION));
+
+        assertThat(codes()).containsExactly("no_authentication");
+        assertThat(report().severity()).isEqualTo(FindingSeverity.WARNING);
+    }
+
+    @Test
     void eachFailedReloadIsAFindingAndDifferingSettingsAreOne() {
         setNodes(
                 node("n1", true, Code.SETTINGS_DIFFER),

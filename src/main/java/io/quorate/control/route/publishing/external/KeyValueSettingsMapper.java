@@ -47,8 +47,9 @@ public final class KeyValueSettingsMapper {
                 : config.optionalText(PublishingKeys.CONSUL_CA_FILE)
                         .map(Path::of)
                         .map(TlsContexts::trusting);
+        String url = agent.contains("://") ? agent : config.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent;
         return new ConsulSettings(
-                address(PublishingKeys.CONSUL_ADDRESS, config.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent, 8500),
+                address(PublishingKeys.CONSUL_ADDRESS, url, 8500),
                 config.get(PublishingKeys.CONSUL_ACL_TOKEN),
                 config.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
                 tls);
