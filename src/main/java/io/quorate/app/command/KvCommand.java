@@ -74,7 +74,7 @@ public final class KvCommand implements Callable<Integer> {
         spec.commandLine()
                 .getErr()
                 .println("warning: --rmem=true: the Raft log and vote are lost when this node stops, and"
-                        + " all keys are lost when all nodes stop; use --rmem=false to keep them");
+                        + " all keys are lost when all nodes stop; leave that option out to keep them");
         // The other nodes treat a node that restarts with an empty folder as a new node, and admit it again.
         return Files.createTempDirectory("quorate-kv");
     }

@@ -19,11 +19,11 @@ public final class KvOptions {
     @Option(
             names = {"-rmem", "--rmem"},
             arity = "0..1",
-            defaultValue = "true",
+            defaultValue = "false",
             fallbackValue = "true",
             paramLabel = "true|false",
             description =
-                    "Keep the Raft state in memory only, so a restarted node joins as a new node. Default: ${DEFAULT-VALUE}.")
+                    "Keep the Raft state in memory only, so all keys are lost when all nodes stop. Default: ${DEFAULT-VALUE}.")
     private boolean inMemory;
 
     @Option(
@@ -129,9 +129,15 @@ public final class KvOptions {
                 .filter(entry -> !entry.isEmpty())
                 .toList();
         if (!joinEntries.isEmpty() && !addresses.isSelf(joinEntries.get(0), localAddress)) {
-            return joinEntries.stream()
+            List<String> members = joinEntries.stream()
                     .map(entry -> KvAddresses.withDefaultHost(entry, addresses.localHost(localAddress)))
                     .toList();
+            if (hasClusterOfItsOwn(addresses) && members.stream().anyMatch(isInCluster)) {
+                throw new IllegalArgumentException(folder() + " holds a store whose only member is this node, so the"
+                        + " node cannot join another one. To keep its keys, leave out --rjoin. To join, delete that"
+                        + " folder or name another with --rdir");
+            }
+            return members;
         }
         return new PeersFile(folder())
                 .read().stream()
@@ -145,5 +151,12 @@ public final class KvOptions {
                         .distinct()
                         .filter(isInCluster)
                         .toList();
+    }
+
+    /** Such a node would ignore {@code --rjoin}, and accept writes that the other cluster never sees. */
+    private boolean hasClusterOfItsOwn(KvAddresses addresses) throws IOException {
+        return !inMemory
+                && Files.exists(folder().resolve(GENERATED_CONFIG))
+                && new PeersFile(folder()).read().equals(List.of(addresses.nodeId()));
     }
 }

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes keys. By default a read is served from this node's memory on the request's thread. A write is
+ * Reads and writes keys. By default a read waits until this node has applied every acknowledged write. A write is
  * proposed to the local log, which forwards it to the leader, and is answered once this node has applied it.
  */
 final class KeyRoutes {
@@ -110,11 +110,10 @@ final class KeyRoutes {
     }
 
     private CompletionStage<HttpResponse> read(HttpRequest request, LocalRead localRead) {
-        Optional<String> query = request.getUri().rawQueryString();
-        if (query.isEmpty() || nodeCluster.isEmpty()) {
+        if (nodeCluster.isEmpty()) {
             return localRead.execute();
         }
-        String consistency = KeyQuery.of(request).get("consistency").orElse("stale");
+        String consistency = KeyQuery.of(request).get("consistency").orElse("linearizable");
         return switch (consistency) {
             case "stale" -> localRead.execute();
             case "leader" -> readOnLeader(request, localRead);
@@ -122,7 +121,12 @@ final class KeyRoutes {
                 nodeCluster
                         .get()
                         .readBarrier()
-                        .thenComposeAsync(barrierResult -> localRead.execute(), HttpThreads.requestExecutor(system));
+                        .exceptionally(failure -> {
+                            throw new LogUnavailable("this node cannot confirm that its keys are current ("
+                                    + Failures.cause(failure).getMessage()
+                                    + "); retry, or add ?consistency=stale to accept an outdated value");
+                        })
+                        .thenComposeAsync(_ -> localRead.execute(), HttpThreads.requestExecutor(system));
             default ->
                 throw new BadRequest(
                         "consistency '" + consistency + "' is unknown; expected stale, leader or linearizable");

@@ -27,7 +27,7 @@ class KeyValueNodesIT {
     private KeyClient keyClient;
 
     /**
-     * Node 0 bootstraps the cluster, and nodes 1 and 2 join it. Only node 2 sets its Raft address. Node 3 runs alone.
+     * Node 0 bootstraps the cluster, and nodes 1 and 2 join it. They keep their logs in memory, and only node 2 sets its Raft address. Node 3 runs alone.
      */
     @BeforeEach
     void configureNodes() throws IOException {
@@ -40,18 +40,19 @@ class KeyValueNodesIT {
         raftCluster = new QuorateCluster(
                 folder,
                 List.of(
-                        node(0, firstPort, "--haddr", ":" + firstPort),
-                        node(1, secondPort, "-haddr", ":" + secondPort, "-rjoin", joinAddress),
+                        node(0, firstPort, "--haddr", ":" + firstPort, "--rmem"),
+                        node(1, secondPort, "-haddr", ":" + secondPort, "-rmem=true", "-rjoin", joinAddress),
                         node(
                                 2,
                                 thirdPort,
                                 "--haddr",
                                 ":" + thirdPort,
+                                "--rmem=true",
                                 "--raddr",
                                 ":" + FreePort.allocate(),
                                 "--rjoin",
                                 joinAddress + ",:" + secondPort),
-                        node(3, durablePort, "--haddr", ":" + durablePort, "--rmem=false")));
+                        node(3, durablePort, "--haddr", ":" + durablePort)));
         keyClient = new KeyClient(raftCluster);
     }
 
@@ -106,7 +107,7 @@ class KeyValueNodesIT {
     }
 
     @Test
-    void aNodeWithAnOnDiskLogKeepsItsKeysAfterAKill() {
+    void aNodeKeepsItsKeysAfterAKillByDefault() {
         ClusterNode durableNode = raftCluster.node(3);
         durableNode.start();
         keyClient.write(durableNode, "persisted", "1");
@@ -121,8 +122,7 @@ class KeyValueNodesIT {
                 folder.resolve("auth.json"),
                 "{\"AuthenticationMethod\":\"basic\",\"HTTPAuthUser\":\"ann\",\"HTTPAuthPassword\":\"p\",\"HTTPAllowedOrigins\":[\"*\"]}");
         int port = freeHttpPortWithFreeRaftPort();
-        ClusterNode node =
-                node(4, port, "--haddr=127.0.0.1:" + port, "--iface=lo", "--rmem=false", "--config=" + config);
+        ClusterNode node = node(4, port, "--haddr=127.0.0.1:" + port, "--iface=lo", "--config=" + config);
         String authorization = PlainHttp.basicAuthHeader("ann", "p");
         node.start();
         try {

@@ -182,7 +182,7 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void withoutQuorumRefusesWritesButServesStaleReads() {
+    void withoutQuorumServesOnlyReadsThatAcceptStaleValues() {
         post("/hraftd/key", "{\"k\":\"1\"}");
         node.log.loseQuorum();
         raftCluster.withoutLeader();
@@ -191,7 +191,9 @@ class HraftdHandlerTest {
                 node.sendRaw(HttpRequest.POST("/hraftd/key").withEntity("{\"k\":\"2\"}"));
         assertThat(refusedResponse.status().intValue()).isEqualTo(503);
         assertThat(refusedResponse.getHeader("Retry-After")).isPresent();
-        assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":1}");
+        assertThat(node.get("/hraftd/key/k").status()).isEqualTo(503);
+        assertThat(node.get("/hraftd/list?prefix=k").status()).isEqualTo(503);
+        assertThat(node.get("/hraftd/key/k?consistency=stale").body()).isEqualTo("{\"k\":1}");
         assertThat(node.get("/hraftd/key/k?consistency=leader").status()).isEqualTo(503);
         assertThat(node.get("/hraftd/key/k?consistency=linearizable").status()).isEqualTo(503);
     }
@@ -213,7 +215,8 @@ class HraftdHandlerTest {
         assertThat(node.get("/hraftd/key/k?consistency=leader").body()).isEqualTo("{\"k\":1}");
         assertThat(raftCluster.calls).isEmpty();
         assertThat(node.get("/hraftd/key/k?consistency=linearizable").body()).isEqualTo("{\"k\":1}");
-        assertThat(raftCluster.calls).containsExactly("barrier");
+        assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":1}");
+        assertThat(raftCluster.calls).containsExactly("barrier", "barrier");
         assertThat(node.get("/hraftd/key/k?consistency=maybe").json().get("msg").asText())
                 .isEqualTo("consistency 'maybe' is unknown; expected stale, leader or linearizable");
     }
