@@ -100,13 +100,13 @@ public enum Condition {
             CO_PRIMARY           -        -        -        -      -     -           -     no      -
             DELAYED              named    no       -        -      no    no          -     -       -
             LAGGING              -        no       -        no     last  -           no    -       -
-            ERRANT_TRANSACTIONS  last     last     last     -      no    -           -     -       -
+            ERRANT_TRANSACTIONS  last     last     last     -      no    -           no    -       -
             SKIPS_ERRORS         last     last     -        -      no    last        -     -       -
-            DATA_ERROR           last     last     last     -      no    last        -     -       -
+            DATA_ERROR           last     last     last     -      no    last        no    -       -
             OFFLINE_MODE         last     last     -        no     -     -           no    -       -
             UNREACHED_BY_PROXY   last     no       -        -      -     -           -     -       -
-            REPLICATION_FILTER   no       no       no       no     no    no          -     -       -
-            OTHER_FILTER         no       no       no       no     no    last        -     -       -
+            REPLICATION_FILTER   no       no       no       no     no    no          no    -       -
+            OTHER_FILTER         no       no       no       no     no    last        no    -       -
             MARKED_INCOMPLETE    no       no       no       no     no    last        no    -       -
             RECEIVER_STALLED     named    no       last     no     no    no          no    -       -
             APPLIER_STALLED      last     last     last     no     last  last        -     -       -
@@ -114,7 +114,7 @@ public enum Condition {
             LOCK_HELD            last     last     last     -      no    -           -     -       -
             GAP                  no       no       no       no     no    last        no    -       -
             PURGED_GAP           last     last     -        -      no    last        no    -       -
-            SOURCE_REUSED_GTIDS  -        -        -        -      no    -           -     -       -
+            SOURCE_REUSED_GTIDS  -        -        -        -      no    -           no    -       -
             LOSES_ACCOUNT        -        -        -        -      -     -           -     no      -
             RESTART_PENDING      -        -        -        -      named no          -     -       -
             MAINTENANCE          -        no       -        no     named -           last  no      -

@@ -7,14 +7,12 @@ import java.util.function.Predicate;
 /**
  * The servers that a proxy should know, whatever their current role.
  *
- * @param members the servers that may need to get writes
- * @param readers the members that may get reads without an operator's choice
+ * @param members the servers that may need to get writes or reads
  * @param hasLeft whether another server has certainly left the cluster
  */
-public record ClusterServers(List<InstanceKey> members, List<InstanceKey> readers, Predicate<InstanceKey> hasLeft) {
+public record ClusterServers(List<InstanceKey> members, Predicate<InstanceKey> hasLeft) {
 
     public ClusterServers {
         members = List.copyOf(members);
-        readers = List.copyOf(readers);
     }
 }

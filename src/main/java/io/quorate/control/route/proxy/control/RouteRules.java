@@ -9,8 +9,6 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.model.health.Condition;
-import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import java.time.Duration;
@@ -61,20 +59,8 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .toList();
     }
 
-    /** A replica that lacks rows by design gets reads only if an operator lists it in the proxy. */
     ClusterServers servers(Predicate<InstanceKey> hasLeft) {
-        return new ClusterServers(
-                cluster.members().stream().map(Member::key).toList(),
-                cluster.members().stream()
-                        .filter(member -> {
-                            ServerVerdict verdict = ServerVerdict.of(member, cluster);
-                            return member.isLastCheckValid()
-                                    && !verdict.has(Condition.REPLICATION_FILTER)
-                                    && !verdict.has(Condition.OTHER_FILTER);
-                        })
-                        .map(Member::key)
-                        .toList(),
-                hasLeft);
+        return new ClusterServers(cluster.members().stream().map(Member::key).toList(), hasLeft);
     }
 
     /** The cluster's fenced servers, including those that now form a topology of their own. */
@@ -124,7 +110,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
                 .isPresent();
     }
 
-    /** The replicas that the route avoids because their data is outdated. An operator's downtime closes no connection. */
+    /** The replicas that the route avoids because their data is outdated or wrong. An operator's downtime closes no connection. */
     List<InstanceKey> unfitReplicas(ProxyRoute route) {
         ProxyCheck check = new ProxyCheck(cluster, recoveries.serverStatuses(), /* hasQuorum= */ true, now);
         return cluster.members().stream()

@@ -122,12 +122,6 @@ final class HaProxy implements Proxy {
         }
         Map<InstanceKey, List<InetAddress>> addresses = resolve(servers.members());
         List<String> commands = new ArrayList<>(assignmentCommands(lastWriters, addresses, servers));
-        addresses
-                .keySet()
-                .removeIf(key -> !servers.readers().contains(key)
-                        && lastReaders.servers().stream()
-                                .map(BackendServer::key)
-                                .noneMatch(key::equals));
         commands.addAll(assignmentCommands(lastReaders, addresses, servers));
         if (!commands.isEmpty()) {
             commands.add("save quorate " + sections.arguments());

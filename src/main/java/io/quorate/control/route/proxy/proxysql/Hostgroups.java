@@ -61,14 +61,14 @@ record Hostgroups(int writer, OptionalInt reader, List<ServerRow> rows) {
         return missing;
     }
 
-    /** The rows with which every member can get writes, and every possible reader reads. */
+    /** The rows with which every member can get writes and reads. */
     List<NewRow> missingRows(ClusterServers servers) {
         List<NewRow> missing = new ArrayList<>();
         servers.members().stream()
                 .filter(server -> !lists(server))
                 .forEach(server -> newRow(writer, server).ifPresent(missing::add));
         reader.ifPresent(hostgroup ->
-                servers.readers().forEach(server -> newRow(hostgroup, server).ifPresent(missing::add)));
+                servers.members().forEach(server -> newRow(hostgroup, server).ifPresent(missing::add)));
         return missing;
     }
 

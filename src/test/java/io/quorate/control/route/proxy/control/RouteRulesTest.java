@@ -18,7 +18,10 @@ class RouteRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a;+ b;+ c                                                      | b c
-            a;+ b filtered tag=incomplete-data=filtered;+ c                | b c
+            a;+ b filtered tag=incomplete-data=filtered;+ c                | c
+            a;+ b tag=data-error=1062;+ c errant=1                         | a
+            a refused;+ b io-error filtered;+ c io-error                   | c
+            a refused;+ b io-error tag=data-error=1032;+ c io-error        | c
             a;+ b tag=incomplete-data=gap;+ c                              | c
             a;+ b tag=incomplete-data=diverged;+ c tag=copy-pending        | a
             a;+ b maintenance;+ c                                          | c

@@ -360,7 +360,7 @@ class HaProxyRuntimeApiIT {
         proxy.route(route(first, second), ALLOWED);
 
         proxy.read();
-        proxy.register(new ClusterServers(List.of(key(first), added), List.of(added), server -> true), () -> {
+        proxy.register(new ClusterServers(List.of(key(first), added), _ -> true), () -> {
             throw new ProxyException("no change is expected");
         });
 
@@ -382,7 +382,7 @@ class HaProxyRuntimeApiIT {
         List<InstanceKey> keys = List.of(members);
         for (int check = 0; check < 2; check++) {
             proxy.read();
-            proxy.register(new ClusterServers(keys, keys, server -> !keys.contains(server)), ALLOWED);
+            proxy.register(new ClusterServers(keys, server -> !keys.contains(server)), ALLOWED);
         }
     }
 

@@ -124,9 +124,7 @@ class ProxySqlTest {
         adding.read();
         assertThat(adding.reaches(filtered)).isFalse();
 
-        adding.register(
-                new ClusterServers(List.of(DB1, DB2, added, filtered), List.of(DB1, DB2, added), server -> false),
-                LEADER);
+        adding.register(new ClusterServers(List.of(DB1, DB2, added, filtered), _ -> false), LEADER);
         adding.route(route(DB1, DB2, added), LEADER);
 
         assertThat(adding.read().readers()).isEqualTo(addsServers ? List.of(added, DB2) : List.of(DB2));
