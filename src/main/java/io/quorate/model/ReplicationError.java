@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  * The last error of a replication thread.
  *
  * @param number server error number; 0 means no error
- * @param message the server's text, empty when there is no error
+ * @param message empty when there is no error. For the I/O thread, the server's text; for the SQL thread, a summary
+ *     without row values
  */
 public record ReplicationError(int number, String message) {
 

@@ -23,7 +23,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -131,7 +130,7 @@ class RepairIT {
         FailingTransaction failingTransaction =
                 replica.history().failingTransaction("").orElseThrow();
         assertThat(failingTransaction.errorNumber()).isIn(1062, 1032);
-        assertProbeExplainsTheError(replicaServer, replica, failingTransaction, id);
+        assertProbeExplainsTheError(replica, failingTransaction, id);
         if (replicaServer.distribution().isMariaDb()) {
             assertThat(failingTransaction.gtid()).isEmpty();
             replica.stopReplication("", ReplicationThreads.BOTH);
@@ -147,18 +146,12 @@ class RepairIT {
                 .isEqualTo(primary.queryOne("SELECT COUNT(*) FROM work.t"));
     }
 
-    /** Without the performance schema, MySQL reports a parallel applier's transaction but not the cause. */
     private static void assertProbeExplainsTheError(
-            SandboxServer server, ServerWriter replica, FailingTransaction transaction, long duplicateId)
-            throws ServerException {
+            ServerWriter replica, FailingTransaction transaction, long duplicateId) throws ServerException {
         String message = replica.probe().channel().orElseThrow().sqlError().message();
-        boolean isFromCoordinator = transaction.message().startsWith("Coordinator stopped");
-        if (isFromCoordinator) {
+        assertThat(message).contains("Duplicate entry").doesNotContain("'" + duplicateId + "'");
+        if (transaction.message().contains("transaction '")) {
             assertThat(message).contains(transaction.gtid().orElseThrow().toString());
-        }
-        if (!isFromCoordinator
-                || server.queryOne("SELECT @@performance_schema + 0").equals(Optional.of("1"))) {
-            assertThat(message).contains("Duplicate entry '" + duplicateId + "'");
         }
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 public final class JdbcTransactionHistory implements TransactionHistory.Writer {
 
-    /** Finds the GTID in an error message such as "Worker 1 failed executing transaction '…:5' at source log …". */
+    /** Finds the GTID in an error message such as "Duplicate entry in transaction '…:5', …". */
     private static final Pattern GTID_IN_ERROR_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");
     /** Finds the GTID in the text of an event such as "SET @@SESSION.GTID_NEXT= '…:5'". */
     private static final Pattern GTID_IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");

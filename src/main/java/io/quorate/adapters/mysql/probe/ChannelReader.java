@@ -71,7 +71,7 @@ final class ChannelReader {
                 parseThreadState(row.textOrEmpty("replica_io_running", "slave_io_running")),
                 parseThreadState(row.textOrEmpty("replica_sql_running", "slave_sql_running")),
                 error(row, "last_io_errno", "last_io_error"),
-                workerErrors.explain(name, error(row, "last_sql_errno", "last_sql_error")),
+                ApplierErrors.withoutValues(workerErrors.explain(name, error(row, "last_sql_errno", "last_sql_error"))),
                 BinlogCoordinates.binary(
                         row.textOrEmpty("source_log_file", "master_log_file"),
                         row.numberOrZero("read_source_log_pos", "read_master_log_pos")),

@@ -105,7 +105,7 @@ final class UserQueries {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }
-            recordFailure(userQuery, String.valueOf(e.getMessage()));
+            recordFailure(userQuery, SqlErrors.serverText(e));
         }
     }
 

@@ -34,6 +34,9 @@ public final class SqlErrors {
     /** Errors after which the server closes the connection: shutdown, network error, kill or idle timeout. */
     private static final Set<Integer> CONNECTION_CLOSED = Set.of(1053, 1158, 1159, 1160, 1161, 1927, 3169, 4031);
 
+    /** Errors with a general SQL state that quote a value: for a character set, column, function, type or partition. */
+    private static final Set<Integer> VALUE_ERRORS = Set.of(1300, 1366, 1411, 1525, 1526, 1977, 3854);
+
     private static final int SHUTTING_DOWN = 1053;
 
     /** Quorate's own error codes are negative, so that they cannot collide with server errors. */
@@ -209,9 +212,18 @@ public final class SqlErrors {
         return findCause(error, IOException.class).isPresent();
     }
 
-    /** The server's own words. The driver quotes an error that replaces the greeting, behind the name of its SQL state. */
+    /** The server's own words, unless they can quote a row. The driver quotes an error that replaces the greeting, behind the name of its SQL state. */
     public static String serverText(Exception error) {
+        if (error instanceof SQLException sql && mayQuoteValue(sql)) {
+            return "error " + sql.getErrorCode() + " about a value; run the statement on the server to see its text";
+        }
         return firstLine(error).replaceFirst("^[^\"]*message from server: \"(.*)\"$", "$1");
+    }
+
+    /** The SQL state classes are data exception, constraint violation, and an error that a routine has signalled. */
+    private static boolean mayQuoteValue(SQLException error) {
+        return String.valueOf(error.getSQLState()).matches("(22|23|45)...")
+                || VALUE_ERRORS.contains(error.getErrorCode());
     }
 
     private static String firstLine(Throwable error) {

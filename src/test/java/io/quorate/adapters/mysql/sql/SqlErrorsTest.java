@@ -36,6 +36,16 @@ class SqlErrorsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1062, 23000", "1292, 22007", "1366, HY000", "1644, 45000"})
+    void dropsTheTextOfAnErrorAboutAValue(int number, String state) {
+        SQLException error = new SQLException("Wrong value 'alice'", state, number);
+
+        assertThat(SqlErrors.toServerException(KEY, error, /* isPartial= */ false))
+                .hasMessageContaining(Integer.toString(number))
+                .hasMessageNotContaining("alice");
+    }
+
+    @ParameterizedTest
     @MethodSource("causes")
     void classifiesFailuresByCauseType(IOException cause, Kind kind) {
         SQLException sqlException = new SQLException(

@@ -139,7 +139,7 @@ class CorrelationTest {
         replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
         assertThat(correlate(/* isPrecheck= */ false))
-                .contains("db3:3306 is behind db2:3306, which has executed more: r.000001:34 Query 'insert 2' of"
+                .contains("db3:3306 is behind db2:3306, which has executed more: r.000001:34 Query of"
                         + " server 1; match db3:3306 below db2:3306 instead");
     }
 
@@ -149,8 +149,8 @@ class CorrelationTest {
         target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(3));
         assertThat(correlate(/* isPrecheck= */ false))
                 .contains("the logs of db2:3306 and db3:3306 differ after 2 matching events: the replica has"
-                        + " r.000001:34 Query 'insert 2' of server 1, the target has d.000001:34 Query"
-                        + " 'insert 3' of server 1");
+                        + " r.000001:34 Query of server 1, the target has d.000001:34 Query"
+                        + " of server 1");
     }
 
     @Test

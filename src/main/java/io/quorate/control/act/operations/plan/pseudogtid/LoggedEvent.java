@@ -12,12 +12,9 @@ import io.quorate.model.BinlogCoordinates;
  */
 public record LoggedEvent(BinlogCoordinates coordinates, String type, long serverId, String text, long endPosition) {
 
-    private static final int MAX_DISPLAY_LENGTH = 160;
-
-    /** For example, {@code bin.000003:120 Query 'BEGIN' of server 7}. */
+    /** For example, {@code bin.000003:120 Query of server 7}. Omits the text, because a statement can quote rows. */
     @Override
     public String toString() {
-        String displayText = text.length() > MAX_DISPLAY_LENGTH ? text.substring(0, MAX_DISPLAY_LENGTH) + "…" : text;
-        return coordinates + " " + type + " '" + displayText + "' of server " + serverId;
+        return coordinates + " " + type + " of server " + serverId;
     }
 }

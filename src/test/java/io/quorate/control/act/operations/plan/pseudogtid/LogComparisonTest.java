@@ -130,8 +130,8 @@ class LogComparisonTest {
                         log("d.7", concat(LOG_START, rowTransaction(1), rowTransaction(2)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference().orElseThrow())
-                .isEqualTo("after 5 matching events: the replica has r.1:160 Query 'BEGIN' of server 9, the target"
-                        + " has d.7:170 Query 'BEGIN' of server 1");
+                .isEqualTo("after 5 matching events: the replica has r.1:160 Query of server 9, the target"
+                        + " has d.7:170 Query of server 1");
     }
 
     @Test
