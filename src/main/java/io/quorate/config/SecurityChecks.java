@@ -52,6 +52,14 @@ public final class SecurityChecks {
         return admitsOtherHosts(config) && List.of("", "proxy").contains(config.get(AUTHENTICATION_METHOD));
     }
 
+    /** Whether the HTTP port has no login by default, and only its loopback address protects it. */
+    public static boolean reliesOnLoopback(Configuration config) {
+        return !config.isExplicitlySet(AUTHENTICATION_METHOD)
+                && !config.get(USE_SSL)
+                && config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()
+                && isLoopback(config.get(LISTEN_ADDRESS));
+    }
+
     /** Whether other hosts can send HTTP requests without a client certificate. */
     private static boolean admitsOtherHosts(Configuration config) {
         return config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()

@@ -110,18 +110,20 @@ public record HttpSettings(
      *     ({@code HTTPMutationsByGet})
      * @param allowedOrigins other sites whose pages may request changes ({@code HTTPAllowedOrigins})
      * @param isHam4db whether envelopes also have ham4db's fields ({@code APIDialect})
+     * @param reliesOnLoopback whether only the loopback address protects the node, and nobody has chosen that
      */
     public record Transport(
             Optional<Path> socket,
             Optional<HttpsSettings> httpsSettings,
             boolean allowsMutationsByGet,
             List<String> allowedOrigins,
-            boolean isHam4db) {
+            boolean isHam4db,
+            boolean reliesOnLoopback) {
 
         public static final Transport PLAIN = new Transport(Optional.empty(), Optional.empty(), true);
 
         public Transport(Optional<Path> socket, Optional<HttpsSettings> httpsSettings, boolean allowsMutationsByGet) {
-            this(socket, httpsSettings, allowsMutationsByGet, List.of(), false);
+            this(socket, httpsSettings, allowsMutationsByGet, List.of(), false, false);
         }
 
         /** The HTTPS settings of the listener. Empty on a Unix socket, even if HTTPS is configured. */

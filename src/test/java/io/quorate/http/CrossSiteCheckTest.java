@@ -27,7 +27,7 @@ class CrossSiteCheckTest {
     private static final HttpSettings SETTINGS = withTransport(
             HttpSettingsFixtures.onLoopback(0),
             new HttpSettings.Transport(
-                    Optional.empty(), Optional.empty(), true, List.of("https://Portal.test:443/"), false));
+                    Optional.empty(), Optional.empty(), true, List.of("https://Portal.test:443/"), false, false));
 
     private static TestNode node;
     private static HttpServer server;

@@ -3,6 +3,7 @@ package io.quorate.app.settings;
 import io.quorate.base.dns.LocalHostName;
 import io.quorate.base.regex.UserPattern;
 import io.quorate.config.Configuration;
+import io.quorate.config.SecurityChecks;
 import io.quorate.config.keys.ClassificationKeys;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.HttpSecurityKeys;
@@ -57,7 +58,8 @@ public final class HttpSettingsMapper {
                         httpsSettings(config),
                         config.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
                         config.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS),
-                        config.get(ProcessKeys.API_DIALECT).equalsIgnoreCase("ham4db")),
+                        config.get(ProcessKeys.API_DIALECT).equalsIgnoreCase("ham4db"),
+                        SecurityChecks.reliesOnLoopback(config)),
                 identity(config),
                 new HttpSettings.WebUi(
                         config.get(ProcessKeys.WEB_MESSAGE),

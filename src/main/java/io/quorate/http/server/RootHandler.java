@@ -53,6 +53,7 @@ public final class RootHandler {
     private final SharedResources sharedResources;
     private final Authenticator authenticator;
     private final CrossSiteCheck crossSiteCheck;
+    private final HostCheck hostCheck;
     private final Executor requestExecutor;
     private final AccessTokens tokens;
     private final Optional<OidcRoutes> oidcRoutes;
@@ -77,6 +78,7 @@ public final class RootHandler {
         this.ports = ports;
         this.sharedResources = sharedResources;
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
+        this.hostCheck = new HostCheck(settings.transport());
         this.requestExecutor = HttpThreads.requestExecutor(system);
         this.tokens = new AccessTokens(ports, settings);
         this.authenticator = new Authenticator(settings.authentication(), UnixGroups.SYSTEM, tokens);
@@ -119,6 +121,10 @@ public final class RootHandler {
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
+        Optional<HttpResponse> hostRefusal = hostCheck.refusalResponse(request);
+        if (hostRefusal.isPresent()) {
+            return refuse(request, hostRefusal.get());
+        }
         String path = request.getUri().getPathString();
         if (settings.authentication().hasNamedUsers()) {
             if (isLeaderCheck(request, path)) {

@@ -69,6 +69,8 @@ class MigrationRecipeIT {
                         Map.of(
                                 "ListenAddress",
                                 "127.0.0.1:" + FreePort.allocate(),
+                                "AuthenticationMethod",
+                                "",
                                 "BackendDB",
                                 "sqlite",
                                 "SQLite3DataFile",

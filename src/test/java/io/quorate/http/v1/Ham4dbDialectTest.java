@@ -71,7 +71,8 @@ class Ham4dbDialectTest {
                         Optional.empty(),
                         /* allowsMutationsByGet= */ true,
                         List.of(),
-                        /* isHam4db= */ true)))) {
+                        /* isHam4db= */ true,
+                        /* reliesOnLoopback= */ false)))) {
             JsonNode response = ham4dbNode.get("/api/topology/shop").json();
             assertThat(response.path("Detail").asText())
                     .contains("db2:3306")
