@@ -79,9 +79,10 @@ public final class TlsFileChecks {
     }
 
     private void addClientFiles() {
-        // Without MySQLTopologyUseMutualTLS, the files matter only if a server requires TLS.
-        Severity mysqlSeverity =
-                config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) ? Severity.ERROR : Severity.WARNING;
+        Severity mysqlSeverity = config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)
+                        || config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)
+                ? Severity.ERROR
+                : Severity.WARNING;
         addCertificateAndKey(
                 mysqlSeverity,
                 TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE,
@@ -89,8 +90,7 @@ public final class TlsFileChecks {
         if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
             addCas(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE);
         }
-        if (config.get(BackendKeys.BACKEND_DB).equals("mysql")
-                && config.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
+        if (config.get(BackendKeys.BACKEND_DB).equals("mysql")) {
             addCertificateAndKey(
                     Severity.ERROR,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,

@@ -150,7 +150,7 @@ class ObserveOnlyIT {
         operatorClient.command("force-master-failover/" + hostPortPath(replica) + "?dryRun=true");
 
         MySqlSettings settings = MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.Options(Duration.ZERO, -1, true, true));
+                .with(new MySqlSettings.Options(-1, true, true));
         try (ServerWriter gateway =
                 singleAccountGateways(settings, InstantSource.system()).forChanges(replica.key(), TestClaims.CLAIM)) {
             assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");

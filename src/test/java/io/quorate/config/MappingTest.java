@@ -88,7 +88,8 @@ class MappingTest {
 
     @Test
     void byDefaultTopologyConnectionsUseTlsOnlyIfTheServerRequiresIt() {
-        assertThat(tls("{}").use()).isEqualTo(MySqlSettings.Tls.Use.IF_REQUIRED);
+        assertThat(tls("{}").use()).isEqualTo(MySqlSettings.Tls.Use.IF_OFFERED);
+        assertThat(tls("{\"MySQLTopologyUseMutualTLS\": false}").use()).isEqualTo(MySqlSettings.Tls.Use.OPTIONAL);
         assertThat(tls("{\"MySQLTopologyUseMixedTLS\": false}").use()).isEqualTo(MySqlSettings.Tls.Use.NEVER);
         assertThat(tls("{\"MySQLTopologyUseMutualTLS\": true, \"MySQLTopologyUseMixedTLS\": false}")
                         .use())

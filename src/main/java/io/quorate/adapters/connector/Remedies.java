@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 public final class Remedies {
 
     /** Matches the driver's messages about authentication plugins, which have no error number. */
-    private static final Pattern UNUSABLE_PLUGIN =
-            Pattern.compile("Unable to load authentication plugin|SSL connection required for plugin");
+    private static final Pattern UNUSABLE_PLUGIN = Pattern.compile(
+            "Unable to load authentication plugin|SSL connection required for plugin|Public Key Retrieval is not allowed");
 
     /**
      * Extracts the exceeded limit from the message of error 1226, which contains the variable's name whatever the
@@ -35,6 +35,9 @@ public final class Remedies {
     /** Returns the remedy as a sentence without a final period; empty if none is known. */
     public static Optional<String> of(SQLException error) {
         String message = String.valueOf(error.getMessage());
+        if (message.contains("Public Key Retrieval")) {
+            return Optional.of("Enable TLS on the server; without it, this login could reveal the password");
+        }
         if (isUnusablePlugin(error)) {
             return Optional.of(
                     message.contains("SSL connection")

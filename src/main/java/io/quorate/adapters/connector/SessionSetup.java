@@ -50,8 +50,7 @@ public final class SessionSetup {
 
     private static final Map<String, String> DRIVER_OPTIONS = Map.of(
             "characterEncoding", "UTF-8",
-            // Without TLS, caching_sha2_password and sha256_password need the server's RSA key.
-            "allowPublicKeyRetrieval", "true",
+
             // Keeps the driver from querying session variables that some MariaDB versions lack. The driver then assumes
             // that autocommit is on.
             "useLocalSessionState", "true");
@@ -63,6 +62,14 @@ public final class SessionSetup {
         Properties properties = new Properties();
         properties.putAll(DRIVER_OPTIONS);
         return properties;
+    }
+
+    /**
+     * Without TLS, {@code caching_sha2_password} and {@code sha256_password} encrypt the password with an RSA key that
+     * the server sends. Nothing authenticates that key, so whoever can alter the traffic can read the password.
+     */
+    public static void setPublicKeyRetrieval(Properties properties, boolean isAllowed) {
+        properties.setProperty("allowPublicKeyRetrieval", Boolean.toString(isAllowed));
     }
 
     /**

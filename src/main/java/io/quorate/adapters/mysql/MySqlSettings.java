@@ -54,19 +54,13 @@ public record MySqlSettings(
     /**
      * Miscellaneous settings.
      *
-     * @param tlsRequirementTtl how long to remember that a server requires TLS: the poll interval multiplied by
-     *     {@code TLSCacheTTLFactor}; zero for no expiry
      * @param maxPacketBytes {@code MySQLTopologyMaxAllowedPacket}; zero or less for the server's limit
      * @param skipBinlogServerUnresolveCheck {@code SkipBinlogServerUnresolveCheck}
      * @param isObserveOnly {@code ObserveOnly}: statements that could change a server are not sent
      */
-    public record Options(
-            Duration tlsRequirementTtl,
-            int maxPacketBytes,
-            boolean skipBinlogServerUnresolveCheck,
-            boolean isObserveOnly) {
+    public record Options(int maxPacketBytes, boolean skipBinlogServerUnresolveCheck, boolean isObserveOnly) {
 
-        public static final Options DEFAULT = new Options(Duration.ofSeconds(500), -1, true, false);
+        public static final Options DEFAULT = new Options(-1, true, false);
     }
 
     /**
@@ -106,9 +100,7 @@ public record MySqlSettings(
     /**
      * TLS for connections to monitored servers.
      *
-     * @param use {@code ALWAYS} for {@code MySQLTopologyUseMutualTLS}, {@code IF_REQUIRED} for
-     *     {@code MySQLTopologyUseMixedTLS}
-     * @param ca {@code MySQLTopologySSLCAFile}, PEM; empty for the system's trust store
+     * @param ca {@code MySQLTopologySSLCAFile}, PEM
      * @param certificate {@code MySQLTopologySSLCertFile}, PEM: the client certificate with its chain
      * @param privateKey {@code MySQLTopologySSLPrivateKeyFile}, PEM
      * @param skipVerify {@code MySQLTopologySSLSkipVerify}: accept any certificate and host name
@@ -118,14 +110,32 @@ public record MySqlSettings(
 
         /** When to encrypt. */
         public enum Use {
+            /** {@code MySQLTopologyUseMixedTLS} is off. */
             NEVER,
-            /** Encrypts only the connections to servers that refuse the account without TLS. */
-            IF_REQUIRED,
+            /** As {@link #IF_OFFERED}, but passwords may cross the network without TLS. */
+            OPTIONAL,
+            /** Encrypts if the server offers TLS. No password crosses a network without it. */
+            IF_OFFERED,
+            /** {@code MySQLTopologyUseMutualTLS}. Without a CA file, the JDK's trust store applies. */
             ALWAYS
         }
 
         public static final Tls DEFAULT =
-                new Tls(Use.IF_REQUIRED, Optional.empty(), Optional.empty(), Optional.empty(), false);
+                new Tls(Use.IF_OFFERED, Optional.empty(), Optional.empty(), Optional.empty(), false);
+
+        /** Servers generate self-signed certificates, so none is verified unless the configuration asks for that. */
+        public boolean verifies() {
+            return !skipVerify && (ca.isPresent() || use == Use.ALWAYS);
+        }
+
+        public boolean allowsPlaintextPasswords() {
+            return use == Use.NEVER || use == Use.OPTIONAL;
+        }
+
+        /** For a connection that one server opens to another, whose addresses only that server can resolve. */
+        public boolean allowsPlaintextPasswordsTo(InstanceKey server) {
+            return allowsPlaintextPasswords() || server.host().matches("localhost|::1|127\\.[\\d.]+");
+        }
     }
 
     /**

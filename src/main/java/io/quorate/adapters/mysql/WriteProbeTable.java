@@ -37,26 +37,6 @@ public record WriteProbeTable(TableName name) {
     }
 
     /**
-     * As {@link #commitSql}, for an account that has {@code UPDATE} instead of {@code DELETE}. Earlier releases asked for
-     * that privilege, and have left one row in the table. The two updates cancel each other.
-     */
-    public List<String> commitByUpdateSql(long lockWaitSeconds) {
-        String update =
-                "UPDATE " + MARKER + " " + this + " SET written_at = written_at %s INTERVAL 1 SECOND WHERE id = 1";
-        return List.of(
-                unloggedSessionSql(lockWaitSeconds),
-                "BEGIN",
-                update.formatted("+"),
-                update.formatted("-"),
-                "COMMIT " + MARKER + " AND NO CHAIN");
-    }
-
-    /** Returns a row if {@link #commitByUpdateSql} has one to write. */
-    public String updatedRowSql() {
-        return "SELECT " + MARKER + " id FROM " + this + " WHERE id = 1";
-    }
-
-    /**
      * A batch that fills a new table with 4 MB, which is the step by which InnoDB extends a large table.
      * The key of the last row overflows, so the server removes the table even if the client is gone: error 1690 means
      * success. Each row fits in a page, because MariaDB exits if it finds no space for a BLOB's own pages. Without

@@ -60,6 +60,9 @@ public final class JournalSettingsMapper {
         values.put("mysql.reject-read-only", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
         values.put("mysql.max-packet-bytes", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
         values.put("mysql.tls.required", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
+        values.put(
+                "mysql.tls.allow-plaintext-password",
+                configuration.isExplicitlySet(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
         values.put("mysql.tls.ca", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
         values.put("mysql.tls.certificate", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
         values.put("mysql.tls.private-key", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));

@@ -42,8 +42,6 @@ public final class MySqlSettingsMapper {
 
     private static MySqlSettings.Options options(Configuration config) {
         return new MySqlSettings.Options(
-                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
-                        .multipliedBy(config.get(TopologyKeys.TLS_CACHE_TTL_FACTOR)),
                 config.get(TopologyKeys.MYSQL_TOPOLOGY_MAX_ALLOWED_PACKET),
                 config.get(DiscoveryKeys.SKIP_BINLOG_SERVER_UNRESOLVE_CHECK),
                 config.get(RecoveryKeys.OBSERVE_ONLY));
@@ -76,9 +74,12 @@ public final class MySqlSettingsMapper {
         if (config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)) {
             return MySqlSettings.Tls.Use.ALWAYS;
         }
-        return config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)
-                ? MySqlSettings.Tls.Use.IF_REQUIRED
-                : MySqlSettings.Tls.Use.NEVER;
+        if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)) {
+            return MySqlSettings.Tls.Use.NEVER;
+        }
+        return config.isExplicitlySet(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)
+                ? MySqlSettings.Tls.Use.OPTIONAL
+                : MySqlSettings.Tls.Use.IF_OFFERED;
     }
 
     private static Optional<Path> file(Configuration config, Key<String> key) {

@@ -63,7 +63,8 @@ public final class BackendKeys {
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .requiresRestart()
-            .doc("Use TLS to the backend, with a client certificate if one is set.");
+            .doc(
+                    "Refuse a backend that offers no TLS. A stated `false` allows a login with the RSA key that such a backend sends.");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE = AREA.text(
                     "MySQLOrchestratorSSLPrivateKeyFile")
             .requiresRestart()
@@ -73,7 +74,8 @@ public final class BackendKeys {
             .doc("Client certificate for the backend (PEM).");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE = AREA.text("MySQLOrchestratorSSLCAFile")
             .requiresRestart()
-            .doc("CA certificates that verify the backend (PEM).");
+            .doc(
+                    "CA certificates that verify the backend (PEM). If empty, its certificate is verified only with `MySQLOrchestratorUseMutualTLS`.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY = AREA.flag(
                     "MySQLOrchestratorSSLSkipVerify", false)
             .requiresRestart()

@@ -75,7 +75,8 @@ public final class PublishingKeys {
             AREA.secret("ProxySQLAdminPassword").from(Origin.PROXYSQL).doc("ProxySQL admin password.");
     public static final Key<Boolean> PROXYSQL_ADMIN_USE_TLS = AREA.flag("ProxySQLAdminUseTLS", false)
             .from(Origin.PROXYSQL)
-            .doc("Use TLS to ProxySQL. Its certificate is verified against the JDK's trust store.");
+            .doc(
+                    "With `true`, require TLS to ProxySQL, verified against the JDK's trust store. If not stated, TLS is used when offered.");
     public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLWriterHostgroup", 0)
             .from(Origin.PROXYSQL)
             .doc("Host group of the primary; 0 = do not update ProxySQL.");

@@ -26,19 +26,22 @@ public final class TopologyKeys {
             .doc("Local IP address from which the node connects to monitored servers, like `mysql"
                     + " --bind-address`. Applies only to servers of the same address family (IPv4 or IPv6). If"
                     + " empty, the operating system chooses the address.");
-    public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MUTUAL_TLS =
-            AREA.flag("MySQLTopologyUseMutualTLS", false).doc("Use TLS to every monitored server.");
+    public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MUTUAL_TLS = AREA.flag("MySQLTopologyUseMutualTLS", false)
+            .doc(
+                    "Refuse monitored servers that offer no TLS. A stated `false` lets passwords cross the network to such a server.");
     public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MIXED_TLS = AREA.flag("MySQLTopologyUseMixedTLS", true)
-            .doc("Connect without TLS first, and use TLS if the server requires it or refuses the" + " login.");
+            .doc(
+                    "Use TLS to every monitored server that offers it. With `false`, passwords and rows are sent in plaintext.");
     public static final Key<Integer> TLS_CACHE_TTL_FACTOR = AREA.nonNegativeInteger("TLSCacheTTLFactor", 100)
-            .doc("How long Quorate remembers whether a server requires TLS, in multiples of"
-                    + " `InstancePollSeconds`; 0 = no expiry.");
+            .noEffect("Quorate uses TLS whenever a server offers it.")
+            .doc("How long orchestrator remembers that a server requires TLS.");
     public static final Key<String> MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE =
             AREA.text("MySQLTopologySSLPrivateKeyFile").doc("Client private key for monitored servers (PEM).");
     public static final Key<String> MYSQL_TOPOLOGY_SSL_CERT_FILE =
             AREA.text("MySQLTopologySSLCertFile").doc("Client certificate for monitored servers (PEM).");
-    public static final Key<String> MYSQL_TOPOLOGY_SSL_CA_FILE =
-            AREA.text("MySQLTopologySSLCAFile").doc("CA certificates that verify monitored servers (PEM).");
+    public static final Key<String> MYSQL_TOPOLOGY_SSL_CA_FILE = AREA.text("MySQLTopologySSLCAFile")
+            .doc(
+                    "CA certificates that verify monitored servers (PEM). If empty, certificates are verified only with `MySQLTopologyUseMutualTLS`.");
     public static final Key<Boolean> MYSQL_TOPOLOGY_SSL_SKIP_VERIFY =
             AREA.flag("MySQLTopologySSLSkipVerify", false).doc("Do not verify the certificates of monitored servers.");
     public static final Key<Integer> MYSQL_TOPOLOGY_MAX_ALLOWED_PACKET = AREA.integer(

@@ -57,12 +57,14 @@ final class LinkConnection {
                     ? Duration.ZERO
                     : link.roundTrip().multipliedBy(3).dividedBy(2);
             byte[] buffer = new byte[BUFFER_BYTES];
-            boolean isLoginPacket = fromClient;
+            boolean isFirstPacket = true;
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-                if (isLoginPacket) {
+                if (isFirstPacket && fromClient) {
                     account = Optional.of(LoginPacket.account(Arrays.copyOf(buffer, count)));
-                    isLoginPacket = false;
+                } else if (isFirstPacket && link.hidesTls()) {
+                    LoginPacket.removeTlsOffer(buffer, count);
                 }
+                isFirstPacket = false;
                 if (!link.awaitNotStalled(this) || (fromClient && link.cutIfFatal(buffer, count))) {
                     return;
                 }

@@ -13,6 +13,17 @@ final class LoginPacket {
 
     private LoginPacket() {}
 
+    /**
+     * Clears {@code CLIENT_SSL} in a server's greeting. In HandshakeV10, the null-terminated version is followed by the
+     * connection ID 4, the seed 8, a filler 1, and the capabilities.
+     */
+    static void removeTlsOffer(byte[] greeting, int length) {
+        int flagsOffset = new String(greeting, 0, length, StandardCharsets.ISO_8859_1).indexOf(0, 5) + 1 + 4 + 8 + 1;
+        if (flagsOffset + 1 < length && greeting[4] == 10) {
+            greeting[flagsOffset + 1] &= (byte) ~0x08;
+        }
+    }
+
     /** The user name; an empty string if the client requests TLS. */
     static String account(byte[] packet) {
         for (int end = NAME_OFFSET; end < packet.length; end++) {

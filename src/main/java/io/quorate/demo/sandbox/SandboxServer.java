@@ -42,7 +42,8 @@ public class SandboxServer implements AutoCloseable {
                 .map(option -> Integer.valueOf(option.substring("port=".length())))
                 .findFirst()
                 .orElseGet(FreePort::allocate);
-        this.link = spec.isBehindLink() ? Optional.of(StallableLink.to(directPort)) : Optional.empty();
+        this.link =
+                spec.isBehindLink() ? Optional.of(StallableLink.to(directPort).hideTls(true)) : Optional.empty();
     }
 
     /** Starts the server, also after {@link #stop} or {@link #kill}, and returns once root can log in. */

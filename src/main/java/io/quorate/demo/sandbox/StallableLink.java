@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A loopback TCP proxy in front of a server that simulates network faults: stalls, disconnects and latency. It reads
  * the user name from each login, so it can stall Quorate and let replicas through, or the reverse. The user of an
- * encrypted connection is unreadable and matches no account.
+ * encrypted connection is unreadable and matches no account, so a link can {@linkplain #hideTls hide} the offer of TLS.
  *
  * <p>While the server is down, the link accepts a client and closes the connection at once, whereas a direct connection
  * would be refused. Thread-safe.
@@ -39,6 +39,7 @@ public final class StallableLink implements AutoCloseable {
     private volatile Optional<String> fatalText = Optional.empty();
     private final AtomicReference<@Nullable Reset> pendingReset = new AtomicReference<>();
     private volatile @Nullable HeldRequest heldRequest;
+    private volatile boolean hidesTls;
     private Duration delay = Duration.ZERO;
     private volatile Duration roundTrip = Duration.ZERO;
 
@@ -57,6 +58,16 @@ public final class StallableLink implements AutoCloseable {
     /** The port on 127.0.0.1 at which the link listens. */
     public int port() {
         return port;
+    }
+
+    /** Whether new connections see a server without TLS, so that the link can read their users and requests. */
+    public StallableLink hideTls(boolean isHidden) {
+        hidesTls = isHidden;
+        return this;
+    }
+
+    boolean hidesTls() {
+        return hidesTls;
     }
 
     /** Stalls all current and new connections in both directions, without closing them. */

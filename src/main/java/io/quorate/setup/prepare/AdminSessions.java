@@ -50,11 +50,11 @@ final class AdminSessions implements AutoCloseable {
         this.administrator = administrator;
         this.tunnels = ssh.map(SshTunnels::new);
         this.nameService = tunnels.<NameService>map(sockets -> sockets).orElseGet(SystemNameService::new);
-        // SSH has verified the host. On a socket, the driver needs TLS for the first login with caching_sha2_password.
+        // SSH has verified the host. TLS is still used if offered, because an account may require it.
         MySqlSettings.Tls tls = ssh.isEmpty()
                 ? settings.tls()
                 : new MySqlSettings.Tls(
-                        MySqlSettings.Tls.Use.IF_REQUIRED,
+                        MySqlSettings.Tls.Use.IF_OFFERED,
                         Optional.empty(),
                         settings.tls().certificate(),
                         settings.tls().privateKey(),

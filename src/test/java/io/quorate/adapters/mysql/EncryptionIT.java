@@ -10,15 +10,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.MySqlSettings.Tls;
 import io.quorate.adapters.mysql.MySqlSettings.Tls.Use;
+import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
+import io.quorate.adapters.mysql.resolve.SystemNameService;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.demo.sandbox.ChannelSpec;
 import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.StallableLink;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure.Kind;
 import io.quorate.model.Secret;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -27,6 +36,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** TLS and authentication methods against real servers, mainly MySQL 8.0.31. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -93,6 +104,8 @@ class EncryptionIT {
         Tls tls =
                 new Tls(Use.ALWAYS, Optional.of(untrustedCa.path("ca.pem")), Optional.empty(), Optional.empty(), false);
         assertFailsWith(Kind.TLS, () -> cipher("quorate", tls));
+        Tls ifOffered = new Tls(Use.IF_OFFERED, tls.ca(), Optional.empty(), Optional.empty(), false);
+        assertFailsWith(Kind.TLS, () -> cipher("quorate", ifOffered));
     }
 
     @Test
@@ -108,15 +121,17 @@ class EncryptionIT {
     }
 
     @Test
-    void ifRequiredModeEncryptsOnlyWhenTheServerRequiresTls() throws Exception {
-        assertThat(cipher("quorate", tls(Use.IF_REQUIRED))).isEmpty();
-        assertThat(cipher("secure", tls(Use.IF_REQUIRED))).contains("AES");
+    void encryptsWheneverTheServerOffersTls() throws Exception {
+        assertThat(cipher("quorate", Tls.DEFAULT)).contains("AES");
+        assertThat(cipher("quorate", unverifiedTls(Use.OPTIONAL))).contains("AES");
+        assertThat(cipher("quorate", tls(Use.IF_OFFERED))).contains("AES");
+        assertThat(cipher("secure", tls(Use.IF_OFFERED))).contains("AES");
         assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("secure", tls(Use.NEVER)));
         try (Connection root = server.connect();
                 Statement statement = root.createStatement()) {
             statement.execute("SET GLOBAL require_secure_transport = ON");
             try {
-                assertThat(cipher("quorate", tls(Use.IF_REQUIRED))).contains("AES");
+                assertThat(cipher("quorate", tls(Use.IF_OFFERED))).contains("AES");
                 assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("quorate", tls(Use.NEVER)));
             } finally {
                 statement.execute("SET GLOBAL require_secure_transport = OFF");
@@ -147,10 +162,72 @@ class EncryptionIT {
                         .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("tls-version="));
                 ServerGateway strictGateway = MySqlFixture.probeGateway(
                         serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
-                ServerGateway tlsIfRequiredGateway = MySqlFixture.probeGateway(
-                        serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
+                ServerGateway defaultGateway = MySqlFixture.probeGateway(
+                        serverWithoutTls.key(), MySqlFixture.settingsWithTls(tls(Use.IF_OFFERED)))) {
             assertFailsWith(Kind.TLS, strictGateway::probe);
-            assertThatCode(tlsIfRequiredGateway::probe).doesNotThrowAnyException();
+            assertThatCode(defaultGateway::probe).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void stillMonitorsAServerWhoseCiphersTheJdkRefuses() throws ServerException {
+        try (SandboxServer oldServer = fixture.sandbox()
+                        .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                                .with("tls-version=TLSv1.2", "ssl-cipher=AES128-SHA"));
+                ServerGateway verifyingGateway =
+                        MySqlFixture.probeGateway(oldServer.key(), MySqlFixture.settingsWithTls(tls(Use.IF_OFFERED)));
+                ServerGateway defaultGateway =
+                        MySqlFixture.probeGateway(oldServer.key(), MySqlFixture.settingsWithTls(Tls.DEFAULT))) {
+            assertFailsWith(Kind.TLS, verifyingGateway::probe);
+            assertThat(defaultGateway.probe().key()).isEqualTo(oldServer.key());
+        }
+    }
+
+    @Test
+    void aServerThatHangsCostsOneTimeout() throws ServerException {
+        Duration timeout = Duration.ofSeconds(1);
+        try (StallableLink link = StallableLink.to(server.port());
+                ServerGateway gateway = MySqlFixture.probeGateway(
+                        new InstanceKey("127.0.0.1", link.port()), MySqlFixture.settingsWithTls(Tls.DEFAULT))) {
+            gateway.probe();
+            link.stall();
+            long start = System.nanoTime();
+            assertFailsWith(Kind.TIMEOUT, () -> gateway.ping(timeout));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(timeout.multipliedBy(2));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
+    void aChangeOfSourceTurnsOnTlsForTheChannel(ServerDistribution distribution) throws Exception {
+        fixture.assumeAvailable(distribution);
+        ServerSpec spec = ServerSpec.of(distribution)
+                .with(
+                        "loose-ssl=ON",
+                        "ssl-cert=" + trustedCa.path("server.pem"),
+                        "ssl-key=" + trustedCa.path("server-key.pem"));
+        MySqlSettings settings = MySqlFixture.settingsWithTls(Tls.DEFAULT);
+        JdbcServerGateways gateways = new JdbcServerGateways(
+                settings,
+                _ -> List.of(new Accounts.Account(settings.user(), settings.password())),
+                Map::of,
+                new SystemNameService(),
+                InstantSource.system());
+        try (SandboxServer source = fixture.sandbox().start(spec);
+                SandboxServer replica = fixture.sandbox().start(spec);
+                ServerGateway probe = gateways.forProbing(source.key());
+                ServerWriter writer = gateways.forChanges(replica.key(), WriteClaim.withoutLeader("test"))) {
+            replica.replication().replaceChannel(source, ChannelSpec.standard());
+            probe.probe();
+            writer.stopReplication("", ReplicationThreads.BOTH);
+            source.execute("ALTER USER " + ChannelSpec.standard().account() + " REQUIRE SSL");
+
+            writer.changeSource(
+                    "", new SourceChange(source.key(), SourceChange.Positioning.UNCHANGED, Optional.empty()));
+            writer.startReplication("", ReplicationThreads.BOTH);
+
+            SandboxTopology.awaitCaughtUp(replica, source, Duration.ofSeconds(30));
+            assertThat(writer.channelSettings().readOptions("")).containsEntry(ChannelOption.SSL, "1");
         }
     }
 
@@ -166,11 +243,11 @@ class EncryptionIT {
         try (SandboxServer mariaDb = fixture.sandbox().start(spec);
                 ServerGateway strictGateway =
                         MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.settingsWithTls(tls(Use.ALWAYS)));
-                ServerGateway tlsIfRequiredGateway =
-                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.settingsWithTls(tls(Use.IF_REQUIRED)))) {
+                ServerGateway defaultGateway =
+                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.settingsWithTls(tls(Use.IF_OFFERED)))) {
             mariaDb.execute("ALTER USER quorate@'%' REQUIRE SSL");
             assertThat(strictGateway.probe().version().isMariaDb()).isTrue();
-            assertThat(tlsIfRequiredGateway.probe().version().isMariaDb()).isTrue();
+            assertThat(defaultGateway.probe().version().isMariaDb()).isTrue();
         }
     }
 

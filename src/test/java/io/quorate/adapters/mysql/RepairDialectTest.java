@@ -141,7 +141,7 @@ class RepairDialectTest {
         ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
         return new JdbcTransactionHistory(
                 new DirectCalls(session),
-                new ReplicationCommands(script, ""),
+                new ReplicationCommands(script, "", _ -> ReplicationCommands.Protection.PUBLIC_KEY),
                 ignored -> new ReplicationStatus(List.of(), Optional.empty(), false, false, false));
     }
 

@@ -104,26 +104,13 @@ class WriteProbeConnectionIT {
             assertThat(position(server)).isEqualTo(position);
             assertNothingIsLeft(server);
 
-            assertWorksAsSetUpForAnEarlierRelease(server, probeConnection);
+            server.execute(
+                    "SET GLOBAL read_only = 0",
+                    "REVOKE DELETE ON quorate.* FROM quorate",
+                    "GRANT UPDATE ON quorate.* TO quorate",
+                    "INSERT INTO quorate.write_probe VALUES (1, NOW(6))");
+            awaitResult(probeConnection, Result.UNAVAILABLE);
         }
-    }
-
-    private static void assertWorksAsSetUpForAnEarlierRelease(
-            SandboxServer server, WriteProbeConnection probeConnection) {
-        server.execute(
-                "SET GLOBAL read_only = 0",
-                "REVOKE DELETE ON quorate.* FROM quorate",
-                "GRANT UPDATE ON quorate.* TO quorate");
-        awaitResult(probeConnection, Result.UNAVAILABLE);
-        server.execute("INSERT INTO quorate.write_probe VALUES (1, NOW(6))");
-        Optional<String> position = position(server);
-        Optional<String> row = server.queryOne("SELECT written_at FROM quorate.write_probe");
-
-        awaitSuccessfulWrite(probeConnection);
-
-        assertThat(position(server)).isEqualTo(position);
-        assertThat(server.queryOne("SELECT written_at FROM quorate.write_probe"))
-                .isEqualTo(row);
     }
 
     @Tag("long")

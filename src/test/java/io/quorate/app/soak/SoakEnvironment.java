@@ -67,6 +67,7 @@ final class SoakEnvironment implements AutoCloseable {
         this.sandbox = sandbox;
         this.servers = servers;
         this.primary = servers.primary();
+        servers.servers().forEach(server -> server.link().orElseThrow().hideTls(false));
         Application.prepare(primary);
         primary.execute(
                 "CREATE USER " + TLS_ACCOUNT + " IDENTIFIED BY '" + TLS_ACCOUNT + "' REQUIRE SSL",

@@ -43,6 +43,8 @@ final class SoakNodes implements AutoCloseable {
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLTopologyBindAddress", "\"" + ClientAddress.forNodes() + "\"")
+                // The links tell the nodes from the replicas by the user name, which TLS would hide.
+                .with("MySQLTopologyUseMixedTLS", "false")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("DiscoverySeeds", jsonArray(seeds))
                 .with("RecoverMasterClusterFilters", "[\"*\"]")

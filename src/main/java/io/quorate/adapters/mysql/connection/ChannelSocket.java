@@ -45,9 +45,10 @@ abstract class ChannelSocket extends Socket {
         channel.socket().shutdownInput();
     }
 
+    /** The TLS layer calls this as it closes, and would then wait another read timeout for a server that hangs. */
     @Override
     public void shutdownOutput() throws IOException {
-        channel.socket().shutdownOutput();
+        close();
     }
 
     @Override

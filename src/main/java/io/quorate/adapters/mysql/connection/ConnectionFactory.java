@@ -29,8 +29,6 @@ public final class ConnectionFactory {
 
     /** A placeholder: the real address comes from the {@link SocketTransport}. */
     private static final String URL = "jdbc:mysql://server:3306/";
-    /** The login was refused because {@code require_secure_transport} is on. */
-    private static final int SECURE_TRANSPORT_REQUIRED = 3159;
 
     /** Allows multi-statement batches, and turns off driver features that cost round trips or CPU time. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
@@ -59,7 +57,7 @@ public final class ConnectionFactory {
     private final LastKnownAddresses lastKnownAddresses;
     private volatile TlsContext tls;
     private final Driver driver;
-    private final TlsRequirements tlsRequirements = new TlsRequirements(System::nanoTime);
+    private final Set<InstanceKey> serversWithTls = ConcurrentHashMap.newKeySet();
 
     private final Map<InstanceKey, AdminInterface> adminInterfaces = new ConcurrentHashMap<>();
     private final Map<InstanceKey, AbandonedStatements> abandonedStatements = new ConcurrentHashMap<>();
@@ -103,6 +101,11 @@ public final class ConnectionFactory {
             tlsBackoff.reset();
         }
         settings = newSettings;
+    }
+
+    /** Whether the latest connection to the server was encrypted. False for a server that was never reached. */
+    public boolean usesTls(InstanceKey key) {
+        return serversWithTls.contains(key);
     }
 
     public LastKnownAddresses lastKnownAddresses() {
@@ -196,7 +199,7 @@ public final class ConnectionFactory {
         return switch (settings.tls().use()) {
             case NEVER -> connect(attempt, /* encrypted= */ false);
             case ALWAYS -> connect(attempt, /* encrypted= */ true);
-            case IF_REQUIRED -> openWithTlsFallback(attempt);
+            case IF_OFFERED, OPTIONAL -> openWithTlsIfOffered(attempt);
         };
     }
 
@@ -210,42 +213,31 @@ public final class ConnectionFactory {
             boolean isAdminInterface) {}
 
     /**
-     * Tries an unencrypted login, then an encrypted one if access was denied. The need for TLS is cached only after a
-     * successful login, because a failure may only mean that the server is down.
+     * An old server may offer only protocols or ciphers that the JDK refuses. Unless certificates are in use, it counts
+     * as a server without TLS: whoever could break the handshake could also have removed the offer.
      */
-    private ServerConnection openWithTlsFallback(Attempt attempt) throws SQLException, IOException {
-        if (tlsRequirements.contains(attempt.key(), settings.options().tlsRequirementTtl())) {
-            return openWithCachedTlsRequirement(attempt);
-        }
-        try {
-            return connect(attempt, /* encrypted= */ false);
-        } catch (SQLException plaintextError) {
-            if (!SqlErrors.isAccessDenied(plaintextError)) {
-                throw plaintextError;
-            }
-            try {
-                ServerConnection connection = connect(attempt, /* encrypted= */ true);
-                tlsRequirements.add(attempt.key());
-                return connection;
-            } catch (SQLException | IOException tlsError) {
-                if (plaintextError.getErrorCode() == SECURE_TRANSPORT_REQUIRED) {
-                    throw tlsError;
-                }
-                plaintextError.addSuppressed(tlsError);
-                throw plaintextError;
-            }
-        }
-    }
-
-    private ServerConnection openWithCachedTlsRequirement(Attempt attempt) throws SQLException, IOException {
+    private ServerConnection openWithTlsIfOffered(Attempt attempt) throws SQLException, IOException {
         try {
             return connect(attempt, /* encrypted= */ true);
-        } catch (SQLException e) {
-            tlsRequirements.remove(attempt.key());
-            throw e;
+        } catch (SQLException | SSLException tlsError) {
+            if (settings.tls().verifies()
+                    || settings.tls().certificate().isPresent()
+                    || SqlErrors.tlsHandshakeError(tlsError).isEmpty()) {
+                throw tlsError;
+            }
+            try {
+                return connect(attempt, /* encrypted= */ false);
+            } catch (SQLException plaintextError) {
+                if (SqlErrors.isAccessDenied(plaintextError)) {
+                    tlsError.addSuppressed(plaintextError);
+                    throw tlsError;
+                }
+                throw plaintextError;
+            }
         }
     }
 
+    /** @param encrypted whether to use TLS; only {@code ALWAYS} refuses a server that does not offer it */
     private ServerConnection connect(Attempt attempt, boolean encrypted) throws SQLException, IOException {
         InstanceKey key = attempt.key();
         if (encrypted) {
@@ -282,19 +274,31 @@ public final class ConnectionFactory {
 
     private ServerConnection logIn(Attempt attempt, SocketTransport transport, boolean encrypted) throws SQLException {
         InstanceKey key = attempt.key();
+        boolean needsTls = settings.tls().use() == MySqlSettings.Tls.Use.ALWAYS;
+        boolean allowsPlaintext = settings.tls().allowsPlaintextPasswords() || !transport.crossesNetwork();
+        Properties properties = properties(attempt.account());
+        properties.setProperty("sslMode", encrypted ? (needsTls ? "REQUIRED" : "PREFERRED") : "DISABLED");
+        SessionSetup.setPublicKeyRetrieval(properties, allowsPlaintext);
         try {
-            Connection connection = TransportSocketFactory.connect(
-                    driver, URL, properties(attempt.account(), encrypted), sockets(key, transport));
+            Connection connection = TransportSocketFactory.connect(driver, URL, properties, sockets(key, transport));
             tlsBackoff.recordSuccess(key);
+            if (transport.isEncrypted()) {
+                serversWithTls.add(key);
+            } else {
+                serversWithTls.remove(key);
+            }
             return new ServerConnection(
                     connection,
                     transport,
                     abandonedStatements.computeIfAbsent(key, k -> new AbandonedStatements()),
                     attempt.isAdminInterface(),
-                    settings.options().isObserveOnly());
+                    settings.options().isObserveOnly(),
+                    allowsPlaintext || transport.isEncrypted());
         } catch (SQLException e) {
-            boolean isTlsFailure =
-                    encrypted && e.getErrorCode() == 0 && !SqlErrors.isNetworkError(e) && !SqlErrors.isAccessDenied(e);
+            boolean isTlsFailure = (needsTls || transport.isEncrypted())
+                    && e.getErrorCode() == 0
+                    && !SqlErrors.isNetworkError(e)
+                    && !SqlErrors.isAccessDenied(e);
             SQLException failure = isTlsFailure ? new SQLException(new SSLException(e.getMessage(), e)) : e;
             SqlErrors.tlsHandshakeError(failure).ifPresent(reason -> tlsBackoff.recordFailure(key, reason));
             throw failure;
@@ -320,7 +324,7 @@ public final class ConnectionFactory {
         }
     }
 
-    private Properties properties(Accounts.Account account, boolean encrypted) {
+    private Properties properties(Accounts.Account account) {
         Properties properties = SessionSetup.driverProperties();
         properties.putAll(PROPERTIES);
         properties.setProperty("user", account.user());
@@ -330,7 +334,7 @@ public final class ConnectionFactory {
         if (maxPacket > 0) {
             properties.setProperty("maxAllowedPacket", Integer.toString(Math.max(MIN_PACKET_BYTES, maxPacket)));
         }
-        properties.setProperty("sslMode", encrypted ? "REQUIRED" : "DISABLED");
+
         return properties;
     }
 }

@@ -86,6 +86,16 @@ public final class ConnectionGuard {
         return key;
     }
 
+    /** See {@link ConnectionFactory#usesTls}. */
+    public boolean usesTlsTo(InstanceKey server) {
+        return factory.usesTls(server);
+    }
+
+    /** A guard with another connection to the same server, which opens on first use. */
+    public ConnectionGuard withNewConnection() {
+        return new ConnectionGuard(key, factory, watchdog, readTimeout, Duration.ZERO);
+    }
+
     /** Applies reloaded timeouts from the next call on, keeping the connection. */
     public void configure(Duration newReadTimeout, Duration newLifetime) {
         readTimeout = newReadTimeout;

@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.WriterSessions;
 import io.quorate.adapters.mysql.binlog.BinlogDump;
 import io.quorate.adapters.mysql.binlog.RawEvent;
 import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.PasswordSql;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SessionRunner;
@@ -53,6 +54,7 @@ public final class ServerConnection implements Session {
     private final long connectionId;
     private final boolean usesAdminInterface;
     private final boolean isObserveOnly;
+    private final boolean mayCarryPasswords;
     private final String sessionSetup;
     private final long openedAt = System.nanoTime();
     private int socketTimeoutMillis;
@@ -70,8 +72,10 @@ public final class ServerConnection implements Session {
             SocketTransport transport,
             AbandonedStatements abandonedStatements,
             boolean usesAdminInterface,
-            boolean isObserveOnly)
+            boolean isObserveOnly,
+            boolean mayCarryPasswords)
             throws SQLException {
+        this.mayCarryPasswords = mayCarryPasswords;
         this.isObserveOnly = isObserveOnly;
         this.usesAdminInterface = usesAdminInterface;
         this.abandonedStatements = abandonedStatements;
@@ -273,6 +277,7 @@ public final class ServerConnection implements Session {
     }
 
     private List<List<Row>> executeBatch(List<String> statements) throws SQLException {
+        PasswordSql.check(this, statements);
         if (isObserveOnly) {
             ReadOnlySql.require(statements);
         }
@@ -303,6 +308,11 @@ public final class ServerConnection implements Session {
     @Override
     public boolean usesAdminInterface() {
         return usesAdminInterface;
+    }
+
+    @Override
+    public boolean mayCarryPasswords() {
+        return mayCarryPasswords;
     }
 
     boolean isOlderThan(Duration age) {

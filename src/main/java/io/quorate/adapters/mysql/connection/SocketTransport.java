@@ -33,6 +33,7 @@ final class SocketTransport {
     private @Nullable TimedSocket socket;
     private @Nullable UnixSocket localSocket;
     private boolean isAborted;
+    private volatile boolean isEncrypted;
 
     /** @param addresses the host's resolved addresses, tried in this order */
     SocketTransport(
@@ -101,6 +102,7 @@ final class SocketTransport {
     /** Starts TLS on the open connection, once the server has agreed to encrypt. */
     Socket encrypt() throws IOException {
         Trust tls = trust.orElseThrow(() -> new SocketException("TLS was not requested"));
+        isEncrypted = true;
         SSLSocket tlsSocket =
                 (SSLSocket) tls.context().getSocketFactory().createSocket(plainSocket(), host, port, true);
         SSLParameters parameters = tlsSocket.getSSLParameters();
@@ -110,6 +112,18 @@ final class SocketTransport {
         tlsSocket.setSSLParameters(parameters);
         tlsSocket.startHandshake();
         return tlsSocket;
+    }
+
+    /** True from the start of the TLS handshake. */
+    boolean isEncrypted() {
+        return isEncrypted;
+    }
+
+    /** Whether the connection leaves this host. A Unix socket and an {@link InMemoryNetwork} do not. */
+    synchronized boolean crossesNetwork() {
+        return socket != null
+                && socket.isConnected()
+                && !socket.getInetAddress().isLoopbackAddress();
     }
 
     synchronized TimedSocket rawSocket() throws SocketException {

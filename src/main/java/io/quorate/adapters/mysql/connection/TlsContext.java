@@ -24,8 +24,8 @@ public final class TlsContext {
         if (cachedTrust == null) {
             try {
                 SSLContext context = TlsContexts.reloading(
-                        settings.certificate(), settings.privateKey(), settings.ca(), settings.skipVerify());
-                cachedTrust = new SocketTransport.Trust(context, !settings.skipVerify());
+                        settings.certificate(), settings.privateKey(), settings.ca(), !settings.verifies());
+                cachedTrust = new SocketTransport.Trust(context, settings.verifies());
             } catch (IllegalArgumentException e) {
                 throw new IOException("Cannot load the MySQLTopologySSL files: " + e.getMessage(), e);
             }

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.dialect.Dialect;
+import io.quorate.adapters.mysql.sql.PasswordSql;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
@@ -75,12 +76,21 @@ final class JdbcChannelSettings implements ChannelSettings.Writer {
         return calls.call(session -> readCredentials(session, channel)).or(() -> fallbackAccount);
     }
 
+    /** Fails also if only the configured account would be used, so that a takeover is refused before it begins. */
     private Optional<ReplicationCredentials> readCredentials(Session session, String channel) throws SQLException {
+        requireConfidential(session);
         Optional<ReplicationCredentials> queried = queryCredentials(session);
         return queried.isPresent() ? queried : storedCredentials(session, channel);
     }
 
+    static void requireConfidential(Session session) throws SQLException {
+        if (!session.mayCarryPasswords()) {
+            throw PasswordSql.refusal();
+        }
+    }
+
     private Optional<ReplicationCredentials> queryCredentials(Session session) throws SQLException {
+        requireConfidential(session);
         return credentialsQuery.isEmpty() ? Optional.empty() : parseCredentials(session.query(credentialsQuery));
     }
 
@@ -122,6 +132,7 @@ final class JdbcChannelSettings implements ChannelSettings.Writer {
                 throw withoutPassword(e);
             }
             commands.unstoredAccounts().markStored(channel);
+            commands.protectLogin(session, channel);
             return true;
         });
     }

@@ -2,6 +2,7 @@ package io.quorate.adapters.mysql.jdbc;
 
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
@@ -62,8 +63,10 @@ final class JdbcCloning implements Cloning.Writer {
 
     private final SessionRunner calls;
     private final Accounts accounts;
+    private final MySqlSettings.Tls tls;
 
-    JdbcCloning(SessionRunner calls, Accounts accounts) {
+    JdbcCloning(SessionRunner calls, Accounts accounts, MySqlSettings.Tls tls) {
+        this.tls = tls;
         this.calls = calls;
         this.accounts = accounts;
     }
@@ -149,6 +152,7 @@ final class JdbcCloning implements Cloning.Writer {
     @Override
     public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
         return calls.call(session -> {
+            JdbcChannelSettings.requireConfidential(session);
             requireUnchanged(session, serverUuid, executed);
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
@@ -196,8 +200,11 @@ final class JdbcCloning implements Cloning.Writer {
         session.query(cloneStatement(donor, candidates.get(candidates.size() - 1)));
     }
 
-    private static String cloneStatement(InstanceKey donor, Accounts.Account account) {
-        return Statements.cloneFrom(donor, account.user(), account.password());
+    /** Without the clause, the recipient falls back to plaintext if the donor seems to offer no TLS. */
+    private String cloneStatement(InstanceKey donor, Accounts.Account account) {
+
+        return Statements.cloneFrom(donor, account.user(), account.password())
+                + (tls.allowsPlaintextPasswordsTo(donor) ? "" : " REQUIRE SSL");
     }
 
     @Override

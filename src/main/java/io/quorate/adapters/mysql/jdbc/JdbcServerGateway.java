@@ -112,15 +112,24 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         this.callTimeout = limitsSelector.apply(settings.limits()).call();
         this.script = new ProbeScript(guard.key(), settings.probing(), parts.uptime());
         String credentialsQuery = settings.probing().queries().getOrDefault(UserQuery.REPLICATION_CREDENTIALS, "");
-        this.commands = new ReplicationCommands(script, credentialsQuery);
+        this.commands = new ReplicationCommands(script, credentialsQuery, this::protectionOf);
         this.reader = new InstanceReader(settings.probing(), peers);
         SessionRunner calls = new TimedCalls();
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
-        this.cloning = new JdbcCloning(calls, parts.accounts());
+        this.cloning = new JdbcCloning(calls, parts.accounts(), settings.tls());
         this.channelSettings = new JdbcChannelSettings(
                 calls, commands, credentialsQuery, settings.probing().replicationAccount());
+    }
+
+    private ReplicationCommands.Protection protectionOf(InstanceKey source) {
+        if (guard.usesTlsTo(key()) && guard.usesTlsTo(source)) {
+            return ReplicationCommands.Protection.TLS;
+        }
+        return settings.tls().allowsPlaintextPasswordsTo(source)
+                ? ReplicationCommands.Protection.PUBLIC_KEY
+                : ReplicationCommands.Protection.NONE;
     }
 
     /** @param condition tested before each probe */

@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
  */
 final class JdbcWriteProbeConnection implements WriteProbeConnection {
 
-    private static final int TABLE_ACCESS_DENIED = 1142;
     private static final int OUT_OF_RANGE = 1690;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final int DEADLOCK = 1213;
@@ -186,7 +185,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         /** Returns the storage error of the growth test, and throws any other error. */
         private Optional<SQLException> write(ServerConnection connection, List<Row> counters) throws SQLException {
             try {
-                commit(connection);
+                connection.queryAll(table.commitSql(timeout.toSeconds() + 1));
             } catch (SQLException e) {
                 if (!isStorageError(e) || !SqlErrors.leavesConnectionUsable(e)) {
                     throw e;
@@ -196,21 +195,6 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                         .orElseThrow(() -> e));
             }
             return testGrowthIfDue(connection, counters, isSuspected);
-        }
-
-        private void commit(ServerConnection connection) throws SQLException {
-            long lockWaitSeconds = timeout.toSeconds() + 1;
-            try {
-                connection.queryAll(table.commitSql(lockWaitSeconds));
-            } catch (SQLException e) {
-                if (e.getErrorCode() != TABLE_ACCESS_DENIED
-                        || connection.query(table.updatedRowSql()).isEmpty()) {
-                    throw e;
-                }
-                // Ends the refused transaction, which is empty. A rollback would count as a failed insert.
-                connection.query("COMMIT AND NO CHAIN");
-                connection.queryAll(table.commitByUpdateSql(lockWaitSeconds));
-            }
         }
 
         private Optional<SQLException> testGrowthIfDue(

@@ -12,11 +12,13 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,13 +46,26 @@ public final class ReplicationCommands {
 
     private final ProbeScript probeScript;
     private final UnstoredAccounts unstoredAccounts;
+    private final Function<InstanceKey, Protection> protections;
     private @Nullable Dialect dialect;
+
+    /** What a channel without TLS gets when its source or its account changes. */
+    public enum Protection {
+        /** The replica and the source are known to offer TLS. */
+        TLS,
+        /** Passwords may reach the source without TLS, so a MySQL channel may request the source's RSA key. */
+        PUBLIC_KEY,
+        NONE
+    }
 
     /**
      * @param probeScript supplies the server's profile
      * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
+     * @param protections for each source
      */
-    public ReplicationCommands(ProbeScript probeScript, String credentialsQuery) {
+    public ReplicationCommands(
+            ProbeScript probeScript, String credentialsQuery, Function<InstanceKey, Protection> protections) {
+        this.protections = protections;
         this.probeScript = probeScript;
         this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
     }
@@ -149,10 +164,39 @@ public final class ReplicationCommands {
             }
             run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
         }
-        if (change.source().isValid()
-                && !isMariaDb(session)
-                && ChannelOption.needsPublicKey(statusOptions(session, channel))) {
-            run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
+        if (change.source().isValid()) {
+            protectLogin(session, channel);
+        }
+    }
+
+    /** Applies the {@link Protection} of the channel's source. The I/O thread must be stopped. */
+    void protectLogin(Session session, String channel) throws SQLException {
+        Row status = status(session, channel).orElse(null);
+        if (status == null) {
+            return;
+        }
+        Map<ChannelOption, String> options = ChannelOption.read(List.of(status), channel);
+        InstanceKey source = new InstanceKey(status.textOrEmpty("source_host", "master_host"), (int)
+                status.numberOrZero("source_port", "master_port"));
+        if (!"0".equals(options.get(ChannelOption.SSL)) || source.host().equals(ChannelOption.NO_SOURCE)) {
+            return;
+        }
+        Map<ChannelOption, String> changes = new EnumMap<>(ChannelOption.class);
+        Protection protection = protections.apply(source);
+        if (protection == Protection.TLS) {
+            changes.put(ChannelOption.SSL, "1");
+            if (!options.containsKey(ChannelOption.SSL_CA) && !options.containsKey(ChannelOption.SSL_CAPATH)) {
+                // MariaDB 11.4 verifies by default, and would refuse a certificate whose CA it does not know.
+                changes.put(ChannelOption.SSL_VERIFY_SERVER_CERT, "0");
+            }
+            // MariaDB resets the period in every CHANGE MASTER.
+            Optional.ofNullable(options.get(ChannelOption.HEARTBEAT_PERIOD))
+                    .ifPresent(period -> changes.put(ChannelOption.HEARTBEAT_PERIOD, period));
+        } else if (protection == Protection.PUBLIC_KEY && ChannelOption.needsPublicKey(options)) {
+            changes.put(ChannelOption.GET_PUBLIC_KEY, "1");
+        }
+        if (!changes.isEmpty()) {
+            run(session, dialect -> dialect.setOptions(channel, changes));
         }
     }
 

@@ -62,7 +62,7 @@ final class UnstoredAccounts {
                 && readConfiguredAccount(session).isEmpty()) {
             throw SqlErrors.notSent(
                     "the I/O thread was not restarted, because its account is not stored and would be lost;"
-                            + " make ReplicationCredentialsQuery return the account, or store it with CHANGE REPLICATION SOURCE TO");
+                            + " make ReplicationCredentialsQuery return the account over TLS, or store it with CHANGE REPLICATION SOURCE TO");
         }
     }
 
@@ -110,7 +110,7 @@ final class UnstoredAccounts {
     }
 
     private Optional<ReplicationCredentials> readConfiguredAccount(Session session) throws SQLException {
-        return credentialsQuery.isEmpty()
+        return credentialsQuery.isEmpty() || !session.mayCarryPasswords()
                 ? Optional.empty()
                 : JdbcChannelSettings.parseCredentials(session.query(credentialsQuery));
     }

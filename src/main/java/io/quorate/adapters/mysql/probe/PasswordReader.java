@@ -110,7 +110,7 @@ public final class PasswordReader {
         List<String> outlived = isMariaDb && !channels.isEmpty()
                 ? channelsThatOutlivedTheirPassword(session, probe, channels, accounts)
                 : List.of();
-        List<Row> stored = isMariaDb || channels.isEmpty()
+        List<Row> stored = isMariaDb || channels.isEmpty() || !session.mayCarryPasswords()
                 ? List.of()
                 : session.query(STORED_PASSWORDS).stream()
                         .filter(row -> channels.stream()

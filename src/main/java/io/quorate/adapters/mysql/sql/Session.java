@@ -30,6 +30,11 @@ public interface Session {
         return false;
     }
 
+    /** False if the session crosses a network without TLS, and the configuration does not allow that for passwords. */
+    default boolean mayCarryPasswords() {
+        return true;
+    }
+
     /**
      * Runs several statements in one round trip. A statement may contain a semicolon only inside a string literal. The
      * server stops at the first statement that fails, and all results are then lost.

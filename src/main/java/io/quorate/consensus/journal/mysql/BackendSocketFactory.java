@@ -9,6 +9,7 @@ import com.mysql.cj.log.Log;
 import com.mysql.cj.protocol.ServerSession;
 import com.mysql.cj.protocol.SocketConnection;
 import com.mysql.cj.protocol.StandardSocketFactory;
+import io.quorate.adapters.connector.SessionSetup;
 import io.quorate.base.tls.PassphrasePrompt;
 import io.quorate.base.tls.TlsContexts;
 import io.quorate.consensus.journal.store.StoreSettings;
@@ -56,6 +57,10 @@ public final class BackendSocketFactory extends StandardSocketFactory {
         if (settings.tls().required()) {
             properties.setProperty("sslMode", "REQUIRED");
         }
+        SessionSetup.setPublicKeyRetrieval(
+                properties,
+                settings.tls().allowsPlaintextPassword()
+                        || addresses.stream().allMatch(InetAddress::isLoopbackAddress));
         Request request = new Request(settings, addresses, new ArrayList<>());
         REQUEST.set(request);
         try {
@@ -119,11 +124,11 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     public <T extends Closeable> T performTlsHandshake(SocketConnection connection, ServerSession session, Log log)
             throws IOException {
         StoreSettings.Tls tls = request.settings().tls();
-        if (!tls.required()) {
+        if (!tls.required() && tls.ca().isEmpty() && tls.certificate().isEmpty()) {
             return super.performTlsHandshake(connection, session, log);
         }
         SSLSocket socket = (SSLSocket) context(tls).getSocketFactory().createSocket(rawSocket, host, port, true);
-        if (!tls.skipVerify()) {
+        if (tls.verifies()) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             socket.setSSLParameters(parameters);
@@ -140,7 +145,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
                             .flatMap(certificate -> optionalPath(tls.privateKey())
                                     .map(key -> TlsContexts.keyManager(
                                             certificate, key, PassphrasePrompt::cachedPassphrase))),
-                    TlsContexts.trustManager(optionalPath(tls.ca()), tls.skipVerify()));
+                    TlsContexts.trustManager(optionalPath(tls.ca()), !tls.verifies()));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }

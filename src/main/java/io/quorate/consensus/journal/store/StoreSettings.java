@@ -85,7 +85,19 @@ public record StoreSettings(
     }
 
     /** The TLS settings for MySQL. A PEM file name is empty if it is not set. */
-    public record Tls(boolean required, String ca, String certificate, String privateKey, boolean skipVerify) {}
+    public record Tls(
+            boolean required,
+            boolean allowsPlaintextPassword,
+            String ca,
+            String certificate,
+            String privateKey,
+            boolean skipVerify) {
+
+        /** Servers generate self-signed certificates, so none is verified unless the configuration asks for that. */
+        public boolean verifies() {
+            return !skipVerify && (required || !ca.isEmpty());
+        }
+    }
 
     /** Reads a plugin's section {@code store}. Throws {@code IllegalArgumentException} naming the key. */
     public static StoreSettings from(Config store) {
@@ -120,6 +132,7 @@ public record StoreSettings(
                         mysql.getInt("max-packet-bytes"),
                         new Tls(
                                 mysql.getBoolean("tls.required"),
+                                mysql.getBoolean("tls.allow-plaintext-password"),
                                 mysql.getString("tls.ca"),
                                 mysql.getString("tls.certificate"),
                                 mysql.getString("tls.private-key"),

@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus.State;
 import io.quorate.adapters.mysql.FakeSession;
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SessionRunner;
@@ -37,8 +38,8 @@ class JdbcCloningTest {
             }
         }
     };
-    private final JdbcCloning cloning =
-            new JdbcCloning(calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))));
+    private final JdbcCloning cloning = new JdbcCloning(
+            calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))), MySqlSettings.Tls.DEFAULT);
 
     private List<String> sentStatements() {
         return session.sentBatches.stream().flatMap(List::stream).toList();
@@ -52,7 +53,7 @@ class JdbcCloningTest {
                         "SELECT @@server_uuid AS uuid, @@global.gtid_executed AS executed",
                         "SET GLOBAL super_read_only = 0",
                         "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
-                        "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s'");
+                        "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s' REQUIRE SSL");
     }
 
     @Test

@@ -18,7 +18,8 @@ class RelayLogBacklogTest {
     private static final BinlogCoordinates EXECUTED_COORDINATES = BinlogCoordinates.relay("relay-bin.000003", 400);
 
     private final ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
-    private final RelayLogBacklog backlog = new RelayLogBacklog(new ReplicationCommands(script, ""), "");
+    private final RelayLogBacklog backlog = new RelayLogBacklog(
+            new ReplicationCommands(script, "", _ -> ReplicationCommands.Protection.PUBLIC_KEY), "");
     private final FakeSession session = FakeSession.of("8.0.31");
 
     /** Each event is given as its type, a space and its text. */

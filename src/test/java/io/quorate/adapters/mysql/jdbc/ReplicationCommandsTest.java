@@ -24,7 +24,8 @@ class ReplicationCommandsTest {
     private static final GtidSet GTIDS = GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5");
 
     private final ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
-    private final ReplicationCommands commands = new ReplicationCommands(script, "");
+    private final ReplicationCommands commands =
+            new ReplicationCommands(script, "", _ -> ReplicationCommands.Protection.PUBLIC_KEY);
 
     private static List<String> lastBatch(FakeSession session) {
         return session.sentBatches.get(session.sentBatches.size() - 1);

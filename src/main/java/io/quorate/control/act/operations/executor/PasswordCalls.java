@@ -59,9 +59,7 @@ record PasswordCalls(ServerWriter replica, ServerConnections connections, StepSt
         }
         if (!step.restartsSqlThread()) {
             settings.setCredentials(name, account);
-            if (ChannelOption.needsPublicKey(options)) {
-                settings.copyOptions(name, Map.of(ChannelOption.GET_PUBLIC_KEY, "1"));
-            }
+
             return Optional.empty();
         }
         if (!replica.awaitRelayLogsApplied(name, Duration.ZERO)) {

@@ -4,6 +4,7 @@ import com.mysql.cj.NativeSession;
 import com.mysql.cj.TransactionEventHandler;
 import com.mysql.cj.conf.DefaultPropertySet;
 import com.mysql.cj.conf.HostInfo;
+import com.mysql.cj.conf.PropertyDefinitions.SslMode;
 import com.mysql.cj.conf.PropertySet;
 import com.mysql.cj.exceptions.CJException;
 import com.mysql.cj.protocol.Resultset;
@@ -128,8 +129,10 @@ final class AdminConnection implements AutoCloseable {
         properties.setProperty("socketTimeout", Integer.toString(timeoutMillis));
         properties.setProperty("characterEncoding", "UTF-8");
         properties.setProperty("openTelemetry", "DISABLED");
-        properties.setProperty("sslMode", login.usesTls() ? "REQUIRED" : "DISABLED");
-        properties.setProperty("socketFactory", AdminSocketFactory.class.getName());
+        properties.setProperty("sslMode", login.sslMode().name());
+        if (login.sslMode() == SslMode.REQUIRED) {
+            properties.setProperty("socketFactory", AdminSocketFactory.class.getName());
+        }
         login.caFile().ifPresent(file -> properties.setProperty(AdminSocketFactory.CA_FILE, file.toString()));
         PropertySet propertySet = new DefaultPropertySet();
         propertySet.initializeProperties(properties);

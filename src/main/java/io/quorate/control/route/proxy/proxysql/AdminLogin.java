@@ -1,5 +1,6 @@
 package io.quorate.control.route.proxy.proxysql;
 
+import com.mysql.cj.conf.PropertyDefinitions.SslMode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import java.nio.file.Path;
@@ -8,7 +9,13 @@ import java.util.Optional;
 /**
  * How to log in to an admin interface.
  *
- * @param caFile with TLS, the CAs that may have signed ProxySQL's certificate, which can then have any name. If empty,
+ * @param sslMode {@code PREFERRED} verifies no certificate
+ * @param caFile with {@code REQUIRED}, the CAs that may have signed ProxySQL's certificate, which can then have any name. If empty,
  *     the JDK's trust store applies and the certificate must name the host.
  */
-record AdminLogin(InstanceKey address, String user, Secret password, boolean usesTls, Optional<Path> caFile) {}
+record AdminLogin(InstanceKey address, String user, Secret password, SslMode sslMode, Optional<Path> caFile) {
+
+    AdminLogin(InstanceKey address, String user, Secret password, boolean requiresTls, Optional<Path> caFile) {
+        this(address, user, password, requiresTls ? SslMode.REQUIRED : SslMode.PREFERRED, caFile);
+    }
+}

@@ -1,5 +1,6 @@
 package io.quorate.control.route.proxy.proxysql;
 
+import com.mysql.cj.conf.PropertyDefinitions.SslMode;
 import io.quorate.config.keys.PublishingKeys;
 import io.quorate.config.keys.Values;
 import io.quorate.control.route.proxy.Proxy;
@@ -54,7 +55,7 @@ public final class ProxySqlKind implements ProxyKind {
         }
         if (!definition.option(TLS).orElse("false").matches("true|false")) {
             mistakes.add(TLS + " must be true or false");
-        } else if (definition.option(CA_FILE).isPresent() && !usesTls(definition)) {
+        } else if (definition.option(CA_FILE).isPresent() && sslMode(definition) == SslMode.DISABLED) {
             mistakes.add(CA_FILE + " has no effect without TLS; set " + TLS + " to true");
         }
         if (!definition.option(ADD_SERVERS).orElse("false").matches("true|false")) {
@@ -74,7 +75,10 @@ public final class ProxySqlKind implements ProxyKind {
         }
         Map<String, String> options = new HashMap<>();
         options.put(USER, values.get(PublishingKeys.PROXYSQL_ADMIN_USER));
-        options.put(TLS, values.get(PublishingKeys.PROXYSQL_ADMIN_USE_TLS).toString());
+        if (values.get(PublishingKeys.PROXYSQL_ADMIN_USE_TLS)
+                || values.isSetByUser(PublishingKeys.PROXYSQL_ADMIN_USE_TLS)) {
+            options.put(TLS, values.get(PublishingKeys.PROXYSQL_ADMIN_USE_TLS).toString());
+        }
         options.put(WRITER, Integer.toString(writer));
         if (reader != 0) {
             options.put(READER, Integer.toString(reader));
@@ -96,7 +100,7 @@ public final class ProxySqlKind implements ProxyKind {
                 address(definition).orElseThrow(),
                 definition.option(USER).orElse("admin"),
                 definition.password(),
-                usesTls(definition),
+                sslMode(definition),
                 definition.option(CA_FILE).map(Path::of));
         return new ProxySql(
                 new AdminConnection(login, timeout),
@@ -112,8 +116,11 @@ public final class ProxySqlKind implements ProxyKind {
                         key.isValid() && key.port() <= 65535 && !key.host().contains("/"));
     }
 
-    private static boolean usesTls(ProxyDefinition definition) {
-        return definition.option(TLS).equals(Optional.of("true"));
+    private static SslMode sslMode(ProxyDefinition definition) {
+        return definition
+                .option(TLS)
+                .map(value -> value.equals("true") ? SslMode.REQUIRED : SslMode.DISABLED)
+                .orElse(definition.option(CA_FILE).isPresent() ? SslMode.REQUIRED : SslMode.PREFERRED);
     }
 
     private static OptionalInt hostgroup(ProxyDefinition definition, String option) {

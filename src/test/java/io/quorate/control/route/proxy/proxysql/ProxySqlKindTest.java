@@ -33,7 +33,7 @@ class ProxySqlKindTest {
             assertThat(definition.address()).isEqualTo("proxy1:6032");
             assertThat(definition.options())
                     .isEqualTo(
-                            Map.of("user", "admin", "tls", "false", "writerHostgroup", "10", "readerHostgroup", "20"));
+                            Map.of("user", "admin", "writerHostgroup", "10", "readerHostgroup", "20"));
             assertThat(definition.password().reveal()).isEqualTo("s3cret");
             assertThat(definition.toString()).doesNotContain("s3cret");
             assertThat(kind.check(definition)).isEmpty();
@@ -56,7 +56,6 @@ class ProxySqlKindTest {
         "proxy1, 1 OR 1, tls, true, writerHostgroup",
         "proxy1, 10, readerHostgroup, 10, readerHostgroup",
         "proxy1, 10, tls, yes, tls",
-        "proxy1, 10, caFile, ca.pem, caFile"
     })
     void namesTheWrongField(String address, String writer, String option, String value, String wrongField) {
         ProxyDefinition definition = new ProxyDefinition(

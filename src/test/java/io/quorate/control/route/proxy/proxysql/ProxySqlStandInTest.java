@@ -4,6 +4,7 @@ import static io.quorate.control.route.proxy.proxysql.ProxySqlTest.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.conf.PropertyDefinitions.SslMode;
 import com.mysql.cj.jdbc.NonRegisteringDriver;
 import io.quorate.adapters.mysql.TestCertificates;
 import io.quorate.base.tls.PassphrasePrompt;
@@ -210,15 +211,23 @@ class ProxySqlStandInTest {
                         login(secure.address(), true, Optional.of(certificates.path("proxy.pem"))), TIMEOUT);
                 AdminConnection distrusting =
                         new AdminConnection(login(secure.address(), true, Optional.empty()), TIMEOUT);
+                AdminConnection unconfigured =
+                        new AdminConnection(login(secure.address(), false, Optional.empty()), TIMEOUT);
                 AdminConnection toPlainProxy = new AdminConnection(login(standIn.address(), true, ca), TIMEOUT)) {
             assertThat(trusting.query("SELECT 'é', NULL")).containsExactly(List.of("é", ""));
             assertThat(pinning.query("SELECT 1")).hasSize(1);
+            assertThat(unconfigured.query("SELECT 1")).hasSize(1);
             assertThatThrownBy(() -> distrusting.query("SELECT 1")).hasMessageContaining("caFile");
             assertThatThrownBy(() -> toPlainProxy.query("SELECT 1")).isInstanceOf(ProxyException.class);
         }
     }
 
     private static AdminLogin login(InstanceKey address, boolean usesTls, Optional<Path> caFile) {
-        return new AdminLogin(address, ProxySqlStandIn.USER, Secret.of(ProxySqlStandIn.PASSWORD), usesTls, caFile);
+        return new AdminLogin(
+                address,
+                ProxySqlStandIn.USER,
+                Secret.of(ProxySqlStandIn.PASSWORD),
+                usesTls ? SslMode.REQUIRED : SslMode.PREFERRED,
+                caFile);
     }
 }
