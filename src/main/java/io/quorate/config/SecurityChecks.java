@@ -89,7 +89,7 @@ public final class SecurityChecks {
             return;
         }
         String problem = "is not set, so the node listens only on " + config.get(LISTEN_ADDRESS);
-        String remedy = "; set it to \":3000\" to serve other hosts, or to \"127.0.0.1:3000\"" + GUIDE;
+        String remedy = "; set it to \":3000\" to serve other hosts, or to \"127.0.0.1:3000\" if none needs it" + GUIDE;
         if (mayHavePeersElsewhere()) {
             error(LISTEN_ADDRESS, problem + ", where other nodes cannot forward requests to it" + remedy);
         } else if (!isAuthenticationMethodOneOf("", "proxy") || config.get(USE_SSL)) {
