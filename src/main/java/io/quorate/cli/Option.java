@@ -44,7 +44,7 @@ enum Option {
     BANDWIDTH("MIB", "limits a copy to this many MiB per second"),
     DONOR("HOST[:PORT]", "the server to copy; default: a healthy replica"),
     FORCE("", "purges binary logs that may still be needed"),
-    EXACT("", "takes the host name as written, even if it is part of a known name"),
+    EXACT("", "takes the host name as written, even if a known name only adds a domain to it"),
     PLAN("ID", "runs the plan from a dry run; fails if the plan has changed since"),
     ALL("", "makes help list every command and option"),
     YES("", "does not ask before a failover, a job or an erasure; a script needs it to erase"),

@@ -32,15 +32,26 @@ public final class ApiRequest implements Requester {
     private final Map<String, String> path;
     private final Caller caller;
     private final String id;
+    private final boolean isRead;
     private volatile Optional<InstanceKey> subject = Optional.empty();
     private final Map<String, String> auditArguments = new ConcurrentHashMap<>();
     private volatile Optional<Query> query = Optional.empty();
 
     public ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id) {
+        this(http, path, caller, id, /* isRead= */ false);
+    }
+
+    public ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id, boolean isRead) {
         this.http = http;
         this.path = path;
         this.caller = caller;
         this.id = id;
+        this.isRead = isRead;
+    }
+
+    @Override
+    public boolean isRead() {
+        return isRead;
     }
 
     /** Returns a path parameter, which the endpoint's pattern must declare. */

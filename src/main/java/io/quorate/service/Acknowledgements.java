@@ -50,7 +50,7 @@ public record Acknowledgements(FleetLookup fleet, Changes changes) {
     public CompletionStage<Long> acknowledgeCluster(Requester requester, String hint, Note note) {
         List<Scope> scopes = ClusterRecoveries.scopesToAcknowledge(hint, fleet.findCluster(hint), history());
         if (scopes.isEmpty()) {
-            throw FleetLookup.unknownCluster(hint);
+            throw fleet.unknownCluster(hint);
         }
         return acknowledgeEach(requester, scopes, note);
     }

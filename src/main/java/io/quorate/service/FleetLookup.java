@@ -22,8 +22,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Finds servers and clusters by the names that users give them. */
-public record FleetLookup(Ports ports, int defaultPort) {
+/**
+ * Finds servers and clusters by the names that users give them. A lookup accepts only names that are safe for a change,
+ * unless it comes from {@link #of} for a read.
+ */
+public record FleetLookup(Ports ports, int defaultPort, HostMatch match) {
+
+    public FleetLookup(Ports ports, int defaultPort) {
+        this(ports, defaultPort, HostMatch.WITHOUT_DOMAIN);
+    }
+
+    /** The lookup for a request. A read may give any part of a host name. */
+    public FleetLookup of(Requester requester) {
+        return requester.isRead() ? matching(HostMatch.SUBSTRING) : this;
+    }
+
+    public FleetLookup matching(HostMatch otherMatch) {
+        return new FleetLookup(ports, defaultPort, otherMatch);
+    }
 
     /** A known server and its cluster. */
     public record KnownServer(ClusterView cluster, Member member) {}
@@ -57,7 +73,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public CompletionStage<InstanceKey> resolveKey(String parameter, String text) {
-        return resolve(parseKey(parameter, text), HostMatch.SUBSTRING);
+        return resolve(parseKey(parameter, text));
     }
 
     public CompletionStage<Optional<InstanceKey>> resolveOptionalKey(String parameter, Optional<String> text) {
@@ -66,43 +82,48 @@ public record FleetLookup(Ports ports, int defaultPort) {
                 : resolveKey(parameter, text.get()).thenApply(Optional::of);
     }
 
-    /** The name of a monitored server is never expanded, even before this node has probed the server. */
-    public CompletionStage<InstanceKey> resolve(InstanceKey requestedKey, HostMatch match) {
+    /** Refuses a name that only a read would expand to a known server, and names that server. */
+    public CompletionStage<InstanceKey> resolve(InstanceKey requestedKey) {
+        return resolvePossiblyNew(requestedKey).thenApply(this::requireWholeName);
+    }
+
+    /** Like {@link #resolve}, but does not query DNS. */
+    public InstanceKey resolveWithoutDns(InstanceKey requestedKey) {
+        return requireWholeName(expand(requestedKey));
+    }
+
+    /** Like {@link #resolve}, but takes part of a known name for the name of another server. */
+    public CompletionStage<InstanceKey> resolvePossiblyNew(InstanceKey requestedKey) {
         if (!requestedKey.isValid()
                 || ports.readModel().lookupView().clusterOf(requestedKey).isPresent()) {
             return CompletableFuture.completedFuture(requestedKey);
         }
         return resolveHost(requestedKey.host())
                 .thenApply(host -> new InstanceKey(host, requestedKey.port()))
-                .thenApply(key -> expand(key, match));
+                .thenApply(this::expand);
     }
 
-    private InstanceKey expand(InstanceKey key, HostMatch match) {
+    /** The name of a monitored server is never expanded, even before this node has probed the server. */
+    private InstanceKey expand(InstanceKey key) {
         return state().fleet().known().contains(key)
                 ? key
                 : NameLookup.resolveInstance(ports.readModel().lookupView(), key, match);
     }
 
-    /**
-     * Resolves a server that an operation names. If other commands would expand the name further than {@code match}
-     * allows, refuses with an explanation.
-     */
-    public CompletionStage<InstanceKey> resolveOperand(InstanceKey requestedKey, HostMatch match) {
-        return resolve(requestedKey, match).thenApply(key -> {
-            InstanceKey similarKey = expand(key, HostMatch.SUBSTRING);
-            if (!similarKey.equals(key)) {
-                throw new Rejected(
-                                ProblemCode.UNKNOWN_INSTANCE,
-                                "no server " + key + " is known" + partialNameHint(similarKey) + ". If " + key
-                                        + " is another server, monitor it first: quorate-client discover --exact "
-                                        + ShellWord.of(key))
-                        .because(Cause.UNKNOWN_SERVER.of(key));
-            }
-            return key;
-        });
+    private InstanceKey requireWholeName(InstanceKey key) {
+        InstanceKey similarKey = matching(HostMatch.SUBSTRING).expand(key);
+        if (!similarKey.equals(key)) {
+            throw new Rejected(
+                            ProblemCode.UNKNOWN_INSTANCE,
+                            "no server " + key + " is known" + partialNameHint(similarKey) + ". If " + key
+                                    + " is another server, monitor it first: quorate-client discover --exact "
+                                    + ShellWord.of(key))
+                    .because(Cause.UNKNOWN_SERVER.of(key));
+        }
+        return key;
     }
 
-    private static String partialNameHint(Object similarName) {
+    private static String partialNameHint(InstanceKey similarName) {
         return ". This operation does not accept part of a host name; if you mean " + similarName
                 + ", give that name in full";
     }
@@ -129,10 +150,6 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     /** @param hint a cluster name, an alias or one of the cluster's servers */
     public Optional<ClusterView> findCluster(String hint) {
-        return findCluster(hint, HostMatch.SUBSTRING);
-    }
-
-    private Optional<ClusterView> findCluster(String hint, HostMatch match) {
         return NameLookup.resolveCluster(view(), hint, defaultPort, match).or(() -> findClusterByResolvedHost(hint));
     }
 
@@ -147,16 +164,14 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public ClusterView cluster(String hint) {
-        return cluster(hint, HostMatch.SUBSTRING);
+        return findCluster(hint).orElseThrow(() -> unknownCluster(hint));
     }
 
-    public ClusterView cluster(String hint, HostMatch match) {
-        return findCluster(hint, match)
-                .orElseThrow(() -> unknownCluster(
-                        hint,
-                        findCluster(hint)
-                                .map(similar -> partialNameHint(similar.name()))
-                                .orElse("")));
+    /** The name of the cluster, or the hint itself if it may be the name of a cluster that is not yet known. */
+    public String possiblyNewClusterName(String hint) {
+        return matching(HostMatch.SUBSTRING).findCluster(hint).isPresent()
+                ? cluster(hint).name()
+                : hint;
     }
 
     public static RecoveryRecord recovery(ReplicatedState state, String uid) {
@@ -177,11 +192,12 @@ public record FleetLookup(Ports ports, int defaultPort) {
         return cluster.id().orElseThrow(() -> new Rejected(ProblemCode.REFUSED_BY_STATE, cluster.describeMissingId()));
     }
 
-    static Rejected unknownCluster(String hint) {
-        return unknownCluster(hint, "");
-    }
-
-    private static Rejected unknownCluster(String hint, String advice) {
+    Rejected unknownCluster(String hint) {
+        FleetLookup reads = matching(HostMatch.SUBSTRING);
+        String advice = InstanceKey.parse(hint, defaultPort)
+                .flatMap(key -> Optional.of(reads.expand(key)).filter(similarKey -> !similarKey.equals(key)))
+                .map(FleetLookup::partialNameHint)
+                .orElse("");
         return new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER,
                         "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'"

@@ -35,6 +35,11 @@ public interface Requester {
 
     boolean isDryRun();
 
+    /** Whether the request can change nothing. The dry run of a change is not a read. */
+    default boolean isRead() {
+        return false;
+    }
+
     /** The request's ID and fingerprint. The fingerprint reveals when an ID is reused for a different request. */
     RequestRegistry.Request idempotentRequest(String description);
 }

@@ -3,8 +3,10 @@ package io.quorate.http;
 import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publishUnanalyzed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.InstanceKey;
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operation that destroys data must not take {@code app1} for {@code app10.lan}. */
+/** A change must not take {@code app1} for {@code app10.lan}. */
 class ExactNamesTest {
 
     private static final String PRIMARY = "main10.lan";
@@ -76,11 +78,33 @@ class ExactNamesTest {
                 "gtid-errant-reset-master/app1/3306?keep=00000000-0000-0000-0000-000000000001:1",
                 "purge-binary-logs/app1/3306/latest",
                 "reset-replica/app1/3306",
-                "reset-slave/pp10/3306"
+                "reset-slave/pp10/3306",
+                "stop-replica/app1/3306",
+                "stop-replica/p10.lan/3306",
+                "relocate/app10/3306/main1/3306",
+                "rejoin/app1/3306/main10/3306",
+                "recover/main1/3306",
+                "recover/main10/3306/app1/3306",
+                "graceful-master-takeover/main1",
+                "graceful-master-takeover/blog/app1/3306",
+                "force-master-failover/main1",
+                "begin-downtime/app1/3306/me/why",
+                "begin-cluster-downtime/main1/me/why",
+                "begin-maintenance/app1/3306/me/why",
+                "register-candidate/app1/3306/prefer",
+                "tag/app1/3306?tag=a",
+                "forget/app1/3306",
+                "forget-cluster/main1",
+                "set-cluster-alias/main1?alias=x",
+                "ack-recovery/cluster/main1?comment=x",
+                "submit-pool-instances/web?instances=app1"
             })
     void apiV1RefusesAPartialNameAndNamesTheSimilarServer(String path) {
+        ReplicatedState before = node.log.state();
+
         TestNode.Response response = node.get("/api/" + path);
 
+        assertThat(node.log.state()).isEqualTo(before);
         assertThat(hostsOperatedOn(node)).isEmpty();
         assertThat(response.json().path("Code").asText()).isEqualTo("ERROR");
         assertThat(response.json().path("Message").asText()).contains("10.lan:3306");
@@ -96,6 +120,8 @@ class ExactNamesTest {
             restore-history | app1      | null         | "kept":""
             purge-logs      | app1      | null         | ''
             reset-replica   | app1      | null         | ''
+            stop-replica    | app1      | null         | ''
+            relocate        | app10     | "main1"      | ''
             """)
     void apiV2RefusesAPartialName(String operation, String instance, String target, String options) {
         TestNode.Response response = node.send(
@@ -113,13 +139,80 @@ class ExactNamesTest {
         "add-replica/main10.lan/app10.lan/3306, app10.lan main10.lan",
         "purge-binary-logs/app10/3306/latest, app10.lan",
         "reset-replica/app10/3306, app10.lan",
-        "rejoin/app1/3306/main1/3306, app10.lan main10.lan",
-        "stop-replica/app1/3306, app10.lan"
+        "rejoin/app10/3306/main10/3306, app10.lan main10.lan",
+        "stop-replica/app10/3306, app10.lan"
     })
     void otherNamesStillResolve(String path, String hosts) {
         node.get("/api/" + path);
 
         assertThat(hostsOperatedOn(node)).containsExactly(hosts.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PUT    | instances/app1/downtime | {"reason":"why"}
+            PUT    | instances/app1/tags/a   | {"value":"b"}
+            PATCH  | clusters/main1/policy   | {"settings":{"onReturn":"attach"}}
+            POST   | clusters/main1/takeover | {}
+            DELETE | clusters/main1          | ''
+            """)
+    void apiV2ChangesNothingUnderAPartialName(String method, String path, String body) {
+        ReplicatedState before = node.log.state();
+
+        TestNode.Response response = node.send(HttpRequest.create("/api/v2/" + path)
+                .withMethod(HttpMethods.lookup(method).orElseThrow())
+                .withEntity(body));
+
+        assertThat(response.status()).as(response.body()).isEqualTo(404);
+        assertThat(response.body()).contains("10.lan:3306");
+        assertThat(node.log.state()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "instance/app1/3306",
+                "cluster/main1",
+                "tags/app1/3306",
+                "v2/instances/app1",
+                "v2/instances/app1/tags",
+                "v2/clusters/main1",
+                "v2/clusters/main1/policy",
+                "v2/cluster/main1"
+            })
+    void aReadAcceptsAnyPartOfAName(String path) {
+        assertThat(node.get("/api/" + path).status()).isEqualTo(200);
+    }
+
+    @Test
+    void leadingLabelsSelectAHostButNotAnAddress() {
+        try (TestNode ownNode = new TestNode()) {
+            publishUnanalyzed(
+                    ownNode.readModel,
+                    SampleServers.topology(
+                            "10.1.2.3:3306",
+                            SampleServers.successfulProbe(
+                                    SampleServers.primary("10.1.2.3", "blog", "app1.lan", REPLICA)),
+                            SampleServers.successfulProbe(SampleServers.replica("app1.lan", "10.1.2.3")),
+                            SampleServers.successfulProbe(SampleServers.replica(REPLICA, "10.1.2.3"))));
+
+            ownNode.get("/api/set-read-only/10.1.2/3306");
+            ownNode.get("/api/stop-replica/app1/3306");
+
+            assertThat(hostsOperatedOn(ownNode)).containsExactly("app1.lan");
+            assertThat(ownNode.get("/api/v2/instances/app1").body()).contains("app1.lan:3306");
+        }
+    }
+
+    @Test
+    void aDiscoveryTakesPartOfAKnownNameForANewServer() {
+        try (TestNode ownNode = startNode()) {
+            ownNode.get("/api/discover/app1/3306");
+            ownNode.send(HttpRequest.POST("/api/v2/instances").withEntity("{\"instance\":\"main1\"}"));
+
+            assertThat(ownNode.log.state().fleet().known())
+                    .contains(SampleServers.key("app1"), SampleServers.key("main1"));
+        }
     }
 
     @Test

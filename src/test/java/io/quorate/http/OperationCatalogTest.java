@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.catalog.OperationCatalog;
@@ -42,7 +43,10 @@ class OperationCatalogTest {
                         .map(flag -> sampleOperation(kind, flag).getClass().getName())
                         .distinct()
                         .toList())
-                .containsExactlyInAnyOrderElementsOf(operationClassNames);
+                // rejoin --clone is another name for a rebuild.
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(operationClassNames.stream(), Stream.of(Rebuild.class.getName()))
+                                .toList());
     }
 
     @Test

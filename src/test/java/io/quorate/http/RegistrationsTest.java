@@ -56,8 +56,8 @@ class RegistrationsTest {
     }
 
     @Test
-    void poolMemberListAcceptsWhitespaceDnsAliasesAndPartialHostnames() {
-        assertThat(details("submit-pool-instances/readers?instances=%20db1:3306,b2,shop-vip%0A"))
+    void poolMemberListAcceptsWhitespaceAndDnsAliases() {
+        assertThat(details("submit-pool-instances/readers?instances=%20db1:3306,db2,shop-vip%0A"))
                 .isEqualTo("\"readers\"");
         assertThat(details("cluster-pool-instances/db1:3306"))
                 .isEqualTo("{\"readers\":[" + DB1_KEY_JSON + "," + DB2_KEY_JSON + "]}");

@@ -4,6 +4,7 @@ import io.quorate.consensus.statemachine.AuditHistory;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.health.timeline.Timeline.Item;
 import io.quorate.model.AuditRecord;
@@ -140,7 +141,9 @@ final class TimelineBuilder {
         return serversByName.computeIfAbsent(
                 name,
                 text -> InstanceKey.parse(text, defaultPort)
-                        .map(key -> history.involving(key).isEmpty() ? NameLookup.resolveInstance(view, key) : key));
+                        .map(key -> history.involving(key).isEmpty()
+                                ? NameLookup.resolveInstance(view, key, HostMatch.SUBSTRING)
+                                : key));
     }
 
     /**

@@ -137,7 +137,7 @@ public final class ApiHandler {
         boolean hasPlanId;
         try {
             requestId = endpoint.isChange() ? RequestIds.of(request) : "";
-            apiRequest = new ApiRequest(request, match.get().parameters(), caller, requestId);
+            apiRequest = new ApiRequest(request, match.get().parameters(), caller, requestId, !endpoint.isChange());
             if (authentication.hasNamedUsers()) {
                 RouteAccess.of(endpoint).require(apiRequest);
             }

@@ -25,8 +25,9 @@ record NamedServers(FleetLookup fleet) {
     private List<CompletionStage<InstanceKey>> resolve(ApiRequest request) {
         List<CompletionStage<InstanceKey>> servers = new ArrayList<>();
         if (request.hasPathParameter("instance")) {
-            servers.add(fleet.resolveKey(request.path("instance").strip()));
-            request.queryValues("with").forEach(other -> servers.add(fleet.resolveKey("with", other)));
+            servers.add(fleet.of(request).resolveKey(request.path("instance").strip()));
+            request.queryValues("with")
+                    .forEach(other -> servers.add(fleet.of(request).resolveKey("with", other)));
         } else {
             PathLookup lookup = new PathLookup(fleet);
             servers.add(lookup.key(request));

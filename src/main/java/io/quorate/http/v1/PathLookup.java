@@ -3,7 +3,6 @@ package io.quorate.http.v1;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.HostMatch;
-import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -45,26 +44,36 @@ public record PathLookup(FleetLookup fleet) {
         });
     }
 
-    private static HostMatch requestedMatch(ApiRequest request, HostMatch defaultMatch) {
-        return request.query("exact").equals("true") ? HostMatch.EXACT : defaultMatch;
+    /** Like {@link #key}, for a server that may be new although its name is part of a known name. */
+    public CompletionStage<InstanceKey> possiblyNewKey(ApiRequest request) {
+        FleetLookup lookup = isExact(request) ? fleet.matching(HostMatch.EXACT) : fleet;
+        return asSubject(request, lookup.resolvePossiblyNew(literalKey(request, "host", "port")));
+    }
+
+    private static boolean isExact(ApiRequest request) {
+        return request.query("exact").equals("true");
     }
 
     public CompletionStage<InstanceKey> key(ApiRequest request, String hostParameter, String portParameter) {
-        return fleet.resolve(
-                literalKey(request, hostParameter, portParameter), requestedMatch(request, HostMatch.SUBSTRING));
+        InstanceKey key = literalKey(request, hostParameter, portParameter);
+        return isExact(request)
+                ? fleet.matching(HostMatch.EXACT).resolvePossiblyNew(key)
+                : fleet.of(request).resolve(key);
     }
 
     /**
      * Resolves a server written as {@code host}, {@code host:port} or {@code [v6]:port}.
      *
-     * @param fuzzy whether part of a host name is enough when it matches exactly one known server
+     * @param fuzzy whether the domain may be left out
      */
     public CompletionStage<InstanceKey> parseAndResolve(String text, boolean fuzzy) {
         InstanceKey parsedKey = InstanceKey.parse(text, fleet.defaultPort())
                 .filter(key -> key.port() <= 65_535)
                 .orElseThrow(() -> new BadRequest("Cannot parse address: '" + text + "'; expected host or host:port"));
         requireValidLength(parsedKey.host());
-        return fleet.resolve(parsedKey, fuzzy ? HostMatch.SUBSTRING : HostMatch.EXACT);
+        return fuzzy
+                ? fleet.resolve(parsedKey)
+                : fleet.matching(HostMatch.EXACT).resolvePossiblyNew(parsedKey);
     }
 
     /**
@@ -73,9 +82,7 @@ public record PathLookup(FleetLookup fleet) {
      */
     public InstanceKey unresolvedKey(ApiRequest request) {
         InstanceKey parsedKey = literalKey(request, "host", "port");
-        InstanceKey key = fleet.state().fleet().known().contains(parsedKey)
-                ? parsedKey
-                : NameLookup.resolveInstance(view(), parsedKey, requestedMatch(request, HostMatch.SUBSTRING));
+        InstanceKey key = isExact(request) ? parsedKey : fleet.resolveWithoutDns(parsedKey);
         request.setSubject(key);
         return key;
     }
@@ -113,11 +120,11 @@ public record PathLookup(FleetLookup fleet) {
 
     /** Finds the cluster from {@code :clusterHint}, {@code :clusterName}, or {@code :host} and {@code :port}. */
     public ClusterView cluster(ApiRequest request) {
-        return fleet.cluster(clusterHint(request));
+        return fleet.of(request).cluster(clusterHint(request));
     }
 
-    public Optional<ClusterView> findCluster(String hint) {
-        return fleet.findCluster(hint);
+    public Optional<ClusterView> findCluster(ApiRequest request, String hint) {
+        return fleet.of(request).findCluster(hint);
     }
 
     /** The cluster name, alias or server in the path. */
@@ -156,19 +163,8 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request) {
-        return instanceAndTarget(request, HostMatch.SUBSTRING);
-    }
-
-    public CompletionStage<InstanceAndTarget> instanceAndTarget(ApiRequest request, HostMatch match) {
-        Function<InstanceKey, CompletionStage<InstanceKey>> resolver =
-                key -> fleet.resolveOperand(key, requestedMatch(request, match));
         String prefix = request.hasPathParameter("siblingHost") ? "sibling" : "below";
-        CompletionStage<InstanceKey> instance = asSubject(request, resolver.apply(literalKey(request, "host", "port")));
-        CompletionStage<Optional<InstanceKey>> target = request.hasPathParameter(prefix + "Host")
-                ? resolver.apply(literalKey(request, prefix + "Host", prefix + "Port"))
-                        .thenApply(Optional::of)
-                : CompletableFuture.completedFuture(Optional.empty());
-        return instance.thenCombine(target, InstanceAndTarget::new);
+        return key(request).thenCombine(optionalKey(request, prefix), InstanceAndTarget::new);
     }
 
     /**

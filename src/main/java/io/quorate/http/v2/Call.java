@@ -137,6 +137,11 @@ public final class Call implements Requester {
         return query.contains(Pair.create(QueryParameter.DRY_RUN.name(), "true"));
     }
 
+    @Override
+    public boolean isRead() {
+        return request.isRead();
+    }
+
     /** Parses the body as the given record. */
     public <T> T body(Class<T> type) {
         try {
@@ -214,16 +219,16 @@ public final class Call implements Requester {
                 });
     }
 
-    /** Resolves a server for an endpoint that takes {@link #EXACT}. */
+    /** Resolves a server that may be unknown, for an endpoint that takes {@link #EXACT}. */
     public CompletionStage<InstanceKey> resolveKey(FleetLookup fleet, String text) {
-        return fleet.resolve(
-                fleet.parseKey("instance", text), isFlagSet(EXACT.name()) ? HostMatch.EXACT : HostMatch.SUBSTRING);
+        return (isFlagSet(EXACT.name()) ? fleet.matching(HostMatch.EXACT) : fleet.of(this))
+                .resolvePossiblyNew(fleet.parseKey("instance", text));
     }
 
     /** Resolves the server in the path, and checks the request's preconditions against its current document. */
     public CompletionStage<InstanceKey> resolveInstanceIfUnchanged(
             FleetLookup fleet, Function<InstanceKey, Optional<?>> current) {
-        return fleet.resolveKey(path("instance")).thenApply(key -> {
+        return fleet.of(this).resolveKey(path("instance")).thenApply(key -> {
             requireUnchanged(current.apply(key));
             return key;
         });

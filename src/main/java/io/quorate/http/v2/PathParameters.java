@@ -8,7 +8,9 @@ final class PathParameters {
     private static final Map<String, String> DESCRIPTIONS = Map.ofEntries(
             Map.entry("cluster", "A cluster's name or alias, or one of its servers."),
             Map.entry("clusterHint", "A cluster's name or alias, or one of its servers."),
-            Map.entry("instance", "host:port, a host (the default port is assumed), or a unique part of a name."),
+            Map.entry(
+                    "instance",
+                    "host:port, a host (the default port is assumed), or a host without its domain. A read accepts any unique part of a name."),
             Map.entry("alias", "A cluster's exact alias."),
             Map.entry("stream", "The ID in the first event of a route's stream."),
             Map.entry("tag", "Name of a tag."),

@@ -292,7 +292,6 @@ public final class OperationCatalog {
                             TIMEOUT)
                     .withV1Command("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
             kind("reset-replica key", "Removes a server's replication settings", args -> new ResetReplica(args.key()))
-                    .deletingLogs()
                     .withV1Command("reset-replica reset-slave", "Replica reset on %s"),
             kind(
                             "skip-query key",
@@ -386,7 +385,6 @@ public final class OperationCatalog {
                             args -> new PurgeLogs(args.key(), args.get(OPTIONAL_FILE), args.get(FORCED)),
                             OPTIONAL_FILE,
                             FORCED)
-                    .deletingLogs()
                     .withV1Command("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
             kind(
                             "end-query key",
@@ -401,8 +399,8 @@ public final class OperationCatalog {
         if (args.get(CLONED) && args.get(REWIND)) {
             throw new IllegalArgumentException("a rejoin can clone or rewind, but not both");
         }
-        if (args.get(DISCARD_ERRANT) && !args.get(CLONED)) {
-            throw new IllegalArgumentException("only a rejoin that clones can discard errant transactions");
+        if (args.get(DISCARD_ERRANT) && args.get(REWIND)) {
+            throw new IllegalArgumentException("a rewind always exports; only a clone can discard errant transactions");
         }
         if (args.get(REWIND)) {
             return new Rewind(args.key(), args.target(), /* isAutomatic= */ false);

@@ -77,7 +77,7 @@ public record OperationKind(
                 factory,
                 List.of(options),
                 List.of(),
-                givenOptions -> HostMatch.SUBSTRING);
+                _ -> HostMatch.WITHOUT_DOMAIN);
     }
 
     /** Marks an operation that destroys data, so that it takes only exact host names. */
@@ -87,15 +87,7 @@ public record OperationKind(
 
     OperationKind destructiveIf(List<OperationOption<Boolean>> flags) {
         return withHostMatch(givenOptions ->
-                flags.stream().anyMatch(flag -> flag.read(givenOptions)) ? HostMatch.EXACT : HostMatch.SUBSTRING);
-    }
-
-    /**
-     * Marks an operation that deletes logs but no rows. Scripts written for orchestrator run such operations routinely,
-     * so they may still leave out the domain.
-     */
-    OperationKind deletingLogs() {
-        return withHostMatch(givenOptions -> HostMatch.WITHOUT_DOMAIN);
+                flags.stream().anyMatch(flag -> flag.read(givenOptions)) ? HostMatch.EXACT : HostMatch.WITHOUT_DOMAIN);
     }
 
     private OperationKind withHostMatch(Function<Map<String, String>, HostMatch> match) {

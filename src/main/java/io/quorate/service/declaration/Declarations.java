@@ -3,6 +3,7 @@ package io.quorate.service.declaration;
 import io.quorate.base.text.Plurals;
 import io.quorate.consensus.statemachine.ClusterChange.ApplyDeclaration;
 import io.quorate.control.observe.readmodel.ClusterView;
+import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Requester;
@@ -137,7 +138,7 @@ public record Declarations(Services services) {
         FleetLookup fleet = services.fleet();
         StoredClusters stored = new StoredClusters(fleet.view(), fleet.state());
         if (clusterHint.isPresent()) {
-            ClusterView topology = fleet.cluster(clusterHint.get());
+            ClusterView topology = fleet.matching(HostMatch.SUBSTRING).cluster(clusterHint.get());
             StoredClusters.Cluster cluster = stored.of(topology)
                     .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_CLUSTER, topology.describeMissingId()));
             return new DeclarationExport(DeclarationWriter.write(stored, List.of(cluster), isJson), List.of());

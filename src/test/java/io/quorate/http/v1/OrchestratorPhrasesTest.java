@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.http.TestNode;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,11 +38,5 @@ class OrchestratorPhrasesTest {
         TestNode.Response response = NODE.get("/api/" + path);
         assertThat(response.status()).isEqualTo(500);
         assertThat(response.json().path("Message").asText()).startsWith(phrase);
-    }
-
-    @Test
-    void forgetAcceptsAPartialHostnameThatMatchesOneServer() {
-        assertThat(NODE.get("/api/forget/b3/3306").details().path("Hostname").asText())
-                .isEqualTo("db3");
     }
 }

@@ -10,15 +10,10 @@ public final class NameLookup {
     private NameLookup() {}
 
     /**
-     * Tries the text, in this order, as a cluster name, an alias, a cluster ID, a server's address, and part of the
-     * host name of exactly one server with that port. Empty if nothing matches.
+     * Tries the text, in this order, as a cluster name, an alias, a cluster ID, a server's address, and a name that {@code match} accepts for exactly one server with that port. Empty if nothing matches.
      *
      * @param defaultPort the port of a server given without one
      */
-    public static Optional<ClusterView> resolveCluster(FleetView view, String name, int defaultPort) {
-        return resolveCluster(view, name, defaultPort, HostMatch.SUBSTRING);
-    }
-
     public static Optional<ClusterView> resolveCluster(FleetView view, String name, int defaultPort, HostMatch match) {
         if (name.isEmpty()) {
             return Optional.empty();
@@ -31,21 +26,21 @@ public final class NameLookup {
     }
 
     /**
-     * Resolves a partial host name to the only known server with that port whose host contains it. Returns the key
+     * Resolves a partial host name to the only known server with that port that matches it. Returns the key
      * unchanged if it is known, is an IPv4 address, or does not match exactly one server.
      */
-    public static InstanceKey resolveInstance(FleetView view, InstanceKey key) {
-        return resolveInstance(view, key, HostMatch.SUBSTRING);
-    }
-
     public static InstanceKey resolveInstance(FleetView view, InstanceKey key, HostMatch match) {
         if (key.isIpv4() || !key.isValid() || view.clusterOf(key).isPresent()) {
             return key;
         }
         List<InstanceKey> matches = view.serverKeys().stream()
-                .filter(knownKey -> knownKey.port() == key.port() && match.matches(key.host(), knownKey.host()))
+                .filter(knownKey -> knownKey.port() == key.port() && match.matches(key.host(), knownKey))
                 .limit(2)
                 .toList();
+        if (matches.size() > 1 && match == HostMatch.SUBSTRING) {
+            // A read accepts every name that a change accepts, such as db1 for db1.example.com beside db10.example.com.
+            return resolveInstance(view, key, HostMatch.WITHOUT_DOMAIN);
+        }
         return matches.size() == 1 ? matches.get(0) : key;
     }
 }

@@ -13,7 +13,6 @@ import io.quorate.control.act.operations.plan.server.PurgeLogs;
 import io.quorate.control.act.operations.plan.server.StopReplicaNicely;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationReport.RunResult;
-import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -26,6 +25,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.service.FleetLookup;
 import io.quorate.service.Services;
 import io.quorate.service.api.Json;
 import io.quorate.service.api.v1.KeyJson;
@@ -68,8 +68,13 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
         }
     }
 
+    private FleetLookup fleetFor(ApiRequest request, OperationKind kind, Command command) {
+        return services.fleet().matching(kind.hostMatch(options(request, kind, command)));
+    }
+
     private CompletionStage<ApiResponse> run(ApiRequest request, OperationKind kind, Command command) {
-        return lookup.instanceAndTarget(request, kind.hostMatch(options(request, kind, command)))
+        return new PathLookup(fleetFor(request, kind, command))
+                .instanceAndTarget(request)
                 .thenCompose(keys -> run(request, kind, command, keys));
     }
 
@@ -89,8 +94,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
     private CompletionStage<ApiResponse> addToCluster(ApiRequest request) {
         OperationKind kind = OperationCatalog.named("add-replica");
         Command command = kind.commands().get(0);
-        HostMatch match = kind.hostMatch(options(request, kind, command));
-        InstanceKey primary = services.fleet().cluster(request.path("clusterHint"), match).topology().members().stream()
+        FleetLookup fleet = fleetFor(request, kind, command);
+        InstanceKey primary = fleet.cluster(request.path("clusterHint")).topology().members().stream()
                 .filter(member ->
                         member.instance().filter(server -> !server.isReadOnly()).isPresent())
                 .filter(member -> member.depth() == 0)
@@ -99,9 +104,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                 .orElseThrow(() -> new BadRequest("Cannot add a replica: the cluster has no writable primary"));
         InstanceKey requestedKey = lookup.literalKey(request, "host", "port");
         // A dry run discovers nothing, so it needs a known server.
-        CompletionStage<InstanceKey> server = request.isDryRun()
-                ? services.fleet().resolveOperand(requestedKey, match)
-                : services.fleet().resolve(requestedKey, match);
+        CompletionStage<InstanceKey> server =
+                request.isDryRun() ? fleet.resolve(requestedKey) : fleet.resolvePossiblyNew(requestedKey);
         return server.thenCompose(key -> discoverIfUnknown(request, key))
                 .thenCompose(key ->
                         run(request, kind, command, new PathLookup.InstanceAndTarget(key, Optional.of(primary))));

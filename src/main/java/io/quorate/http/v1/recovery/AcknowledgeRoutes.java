@@ -35,7 +35,7 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
     }
 
     private CompletionStage<ApiResponse> acknowledgeCluster(ApiRequest request, String hint) {
-        String name = lookup.findCluster(hint).map(ClusterView::name).orElse(hint);
+        String name = lookup.findCluster(request, hint).map(ClusterView::name).orElse(hint);
         return acknowledgements
                 .acknowledgeCluster(request, hint, requiredNote(request))
                 .thenApply(count -> ApiResponse.ok(message(request, count, name), Json.string(name)));

@@ -10,8 +10,10 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.Failures;
 import io.quorate.service.Recoveries;
+import io.quorate.service.Rejected;
 import io.quorate.service.api.Json;
 import io.quorate.service.api.v1.KeyJson;
+import io.quorate.service.api.v2.ProblemCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,11 +65,16 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
                 .thenApply(outcome -> new TakeoverRoutes(lookup, recoveries, settings).toResponse(outcome, "recover"));
     }
 
-    /** An invalid candidate is ignored, as in orchestrator. */
+    /** An invalid candidate is ignored, as in orchestrator. Part of a known server's name is refused. */
     private CompletionStage<Optional<InstanceKey>> candidate(ApiRequest request) {
-
         try {
-            return lookup.optionalKey(request, "candidate").exceptionally(failure -> Optional.empty());
+            return lookup.optionalKey(request, "candidate").exceptionally(failure -> {
+                if (Failures.cause(failure) instanceof Rejected refusal
+                        && refusal.code() == ProblemCode.UNKNOWN_INSTANCE) {
+                    throw refusal;
+                }
+                return Optional.empty();
+            });
         } catch (BadRequest invalidCandidate) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

@@ -79,7 +79,7 @@ public record ClusterRoutes(
                 .orElseThrow(() -> new BadRequest(
                         "Invalid parameter 'at': '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.clusterHint(request);
-        Optional<ClusterView> currentCluster = lookup.findCluster(hint);
+        Optional<ClusterView> currentCluster = lookup.findCluster(request, hint);
         String name = currentCluster.map(ClusterView::name).orElse(hint);
         List<TopologySnapshot.Placement> servers = lookup.view().state().topologies().at(time).stream()
                 .flatMap(
@@ -137,7 +137,7 @@ public record ClusterRoutes(
 
         String clusterHint = request.path("clusterName").strip();
         // An alias can be set before its cluster is discovered, but only under the cluster's exact future name.
-        String name = lookup.findCluster(clusterHint).map(ClusterView::name).orElse(clusterHint);
+        String name = lookup.fleet().possiblyNewClusterName(clusterHint);
 
         request.audit("alias", alias);
         String message = alias.isEmpty()

@@ -30,7 +30,7 @@ public record DiscoveryRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     private CompletionStage<ApiResponse> discover(ApiRequest request) {
-        return lookup.key(request)
+        return lookup.possiblyNewKey(request)
                 .thenCompose(key -> discovery.discover(request, key))
                 .thenApply(Optional::orElseThrow)
                 .thenApply(observation -> {
@@ -60,7 +60,7 @@ public record DiscoveryRoutes(PathLookup lookup, TopologyRenderer topologyRender
     }
 
     private CompletionStage<ApiResponse> discoverAsync(ApiRequest request) {
-        return lookup.key(request).thenApply(key -> {
+        return lookup.possiblyNewKey(request).thenApply(key -> {
             discovery.discoverInBackground(request, key);
             return ApiResponse.ok("Asynchronous discovery initiated for Instance: " + key, Json.nullValue());
         });

@@ -58,7 +58,7 @@ public final class FleetRoutes {
 
     private ApiResponse cluster(ApiRequest request) {
         String hint = lookup.clusterHint(request);
-        ClusterView cluster = lookup.findCluster(hint)
+        ClusterView cluster = lookup.findCluster(request, hint)
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER, "no cluster, alias or known server is called '" + hint + "'"));
         return ApiResponse.withoutEnvelope(DocumentCodec.toBody(documents(settings, ports, lookup.now())

@@ -78,10 +78,13 @@ final class BinlogResource {
                 .returns(LoggedEventDocument.class)
                 .requiringWriteAccess()
                 .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                .handledAsyncBy(call -> fleet.instance(call.path("instance")).thenCompose(knownServer -> {
-                    InstanceKey key = knownServer.member().key();
-                    return query.apply(call, key).thenApply(renderOrReject(entry -> Reply.of(document(key, entry))));
-                }));
+                .handledAsyncBy(call -> fleet.of(call)
+                        .instance(call.path("instance"))
+                        .thenCompose(knownServer -> {
+                            InstanceKey key = knownServer.member().key();
+                            return query.apply(call, key)
+                                    .thenApply(renderOrReject(entry -> Reply.of(document(key, entry))));
+                        }));
     }
 
     private static LoggedEventDocument document(InstanceKey key, Entry entry) {
@@ -106,9 +109,10 @@ final class BinlogResource {
                         call.numberParameter(POSITION.name())
                                 .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number")),
                         isRelay ? Kind.RELAY_LOG : Kind.BINARY_LOG));
-        return fleet.instance(call.path("instance"))
+        return fleet.of(call)
+                .instance(call.path("instance"))
                 .thenCombine(
-                        fleet.resolveKey(OTHER_SERVER.name(), required(call, OTHER_SERVER)),
+                        fleet.of(call).resolveKey(OTHER_SERVER.name(), required(call, OTHER_SERVER)),
                         (knownServer, otherKey) -> {
                             InstanceKey instance = knownServer.member().key();
                             return (isRelay

@@ -90,7 +90,7 @@ final class CandidateResource {
     }
 
     private CompletionStage<Reply> bestCandidate(Call call) {
-        return fleet.instance(call.path("instance")).thenApply(knownServer -> {
+        return fleet.of(call).instance(call.path("instance")).thenApply(knownServer -> {
             InstanceKey key = knownServer.member().key();
             Candidates candidates = Candidates.of(fleet.planContext(key), key);
             return Reply.of(new BestCandidate(
@@ -108,7 +108,7 @@ final class CandidateResource {
                 .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number"));
         long seconds =
                 Math.min(call.numberParameter(SECONDS.name()).orElse(DEFAULT_TIMEOUT_SECONDS), MAX_TIMEOUT_SECONDS);
-        return fleet.instance(call.path("instance")).thenCompose(knownServer -> {
+        return fleet.of(call).instance(call.path("instance")).thenCompose(knownServer -> {
             InstanceKey key = knownServer.member().key();
             return ports.operations()
                     .queries()
@@ -120,7 +120,7 @@ final class CandidateResource {
     }
 
     private Reply controlReplicas(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         ControlReplicas replicas =
                 new ControlReplicas(cluster.topology(), settings.filters().isExcludedFromControlReplicas());
         boolean isForRowEvents =

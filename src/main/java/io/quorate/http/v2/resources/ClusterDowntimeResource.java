@@ -54,14 +54,14 @@ record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
     }
 
     private Reply get(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return document(fleet.state(), cluster)
                 .map(Reply::of)
                 .orElseThrow(() -> new Rejected(NOT_SET, "the cluster " + cluster.alias() + " has no downtime"));
     }
 
     private CompletionStage<Reply> set(Call call, Optional<Downtimes.Period> downtime) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         call.requireUnchanged(document(fleet.state(), cluster));
         return downtimes
                 .setForCluster(call, cluster, downtime)

@@ -57,7 +57,7 @@ final class ClusterResource {
                 Endpoint.get("clusters/:cluster", "One cluster with its diagnoses")
                         .returns(ClusterDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
-                        .handledBy(call -> Reply.of(document(fleet.cluster(call.path("cluster"))))),
+                        .handledBy(call -> Reply.of(document(fleet.of(call).cluster(call.path("cluster"))))),
                 Endpoint.get("clusters/:cluster/instances", "A cluster's servers, sorted by host and port")
                         .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
                         .returnsPage(InstanceDocument.class)
@@ -77,7 +77,8 @@ final class ClusterResource {
                 Endpoint.get("clusters/:cluster/analysis", "A cluster's diagnoses")
                         .returnsPage(DiagnosisDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
-                        .handledBy(call -> diagnoses(call, List.of(fleet.cluster(call.path("cluster"))))),
+                        .handledBy(
+                                call -> diagnoses(call, List.of(fleet.of(call).cluster(call.path("cluster"))))),
                 Endpoint.get("analysis", "The diagnoses of all clusters")
                         .returnsPage(DiagnosisDocument.class)
                         .handledBy(
@@ -117,7 +118,7 @@ final class ClusterResource {
                 call,
                 settings,
                 fleet.now(),
-                List.of(fleet.cluster(call.path("cluster"))),
+                List.of(fleet.of(call).cluster(call.path("cluster"))),
                 new InstanceFilter(settings, fleet.now()).predicateFor(call));
     }
 
@@ -126,7 +127,7 @@ final class ClusterResource {
                 call,
                 settings,
                 fleet.now(),
-                List.of(fleet.cluster(call.path("cluster"))),
+                List.of(fleet.of(call).cluster(call.path("cluster"))),
                 knownServer -> ClusterDocument.hasProblem(knownServer.member(), settings.thresholds(), fleet.now())
                         && !settings.filters()
                                 .isExcludedFromProblems()
@@ -150,7 +151,7 @@ final class ClusterResource {
     }
 
     private TopologyDocument topologyDocument(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return call.query(SNAPSHOT_TIME.name())
                 .map(text -> recordedTopology(cluster, parseTime(text)))
                 .orElseGet(() -> topologyDocument(cluster));

@@ -60,7 +60,8 @@ record HostnameResource(Ports ports, FleetLookup fleet) {
     }
 
     private CompletionStage<Reply> testConnection(Call call) {
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenCompose(key -> ports.hostNames()
                         .connect(key)
                         .handle((ignored, failure) -> Reply.of(new Reachability(

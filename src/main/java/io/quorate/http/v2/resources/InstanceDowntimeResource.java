@@ -71,7 +71,8 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
     }
 
     private <T> CompletionStage<Reply> get(Call call, Function<InstanceKey, Optional<T>> findDocument) {
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenApply(key -> findDocument
                         .apply(key)
                         .map(Reply::of)

@@ -66,7 +66,8 @@ final class InstanceResource {
 
     /** Reads the replicated state, because a node that has just started may not have probed the server yet. */
     private CompletionStage<Reply> copy(Call call) {
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenApply(key -> Reply.of(
                         CopyDocument.of(key, fleet.state().metadata().tags().getOrDefault(key, new TreeMap<>()))));
     }
@@ -127,7 +128,8 @@ final class InstanceResource {
     }
 
     private CompletionStage<Reply> replicas(Call call) {
-        return fleet.instance(call.path("instance"))
+        return fleet.of(call)
+                .instance(call.path("instance"))
                 .thenApply(source -> list(
                         call,
                         settings,

@@ -73,7 +73,8 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
                 Endpoint.get(aliasPath, "A cluster's alias")
                         .returns(AliasDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
-                        .handledBy(call -> Reply.of(alias(fleet.state(), fleet.cluster(call.path("cluster"))))),
+                        .handledBy(call ->
+                                Reply.of(alias(fleet.state(), fleet.of(call).cluster(call.path("cluster"))))),
                 Endpoint.put(aliasPath, "Overrides a cluster's detected alias")
                         .takes(AliasRequest.class)
                         .returns(AliasDocument.class)
@@ -95,7 +96,8 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
     }
 
     private CompletionStage<Reply> candidate(Call call) {
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenApply(key -> candidate(key)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, "no rule is registered for " + key)));
@@ -121,7 +123,8 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
     }
 
     private CompletionStage<Reply> advertisedHost(Call call) {
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenApply(key -> advertisedHost(key)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, key + " has no advertised host name")));
@@ -153,13 +156,13 @@ record MetadataResource(FleetLookup fleet, InstanceMetadata instances, Clusters 
         String alias =
                 RequestFields.required("alias", call.body(AliasRequest.class).alias());
 
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         call.requireUnchanged(Optional.of(alias(fleet.state(), cluster)));
         return clusters.setAlias(call, cluster.name(), alias).thenApply(state -> Reply.of(alias(state, cluster)));
     }
 
     private CompletionStage<Reply> removeAlias(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         call.requireUnchanged(Optional.of(alias(fleet.state(), cluster)));
         return clusters.setAlias(call, cluster.name(), "").thenApply(state -> Reply.noContent());
     }

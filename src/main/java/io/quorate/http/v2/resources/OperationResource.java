@@ -10,7 +10,6 @@ import static io.quorate.service.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationReport.RunResult;
-import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -29,7 +28,6 @@ import io.quorate.service.catalog.OperationKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lists the available operations, and runs an operation or its dry run. */
@@ -57,12 +55,9 @@ record OperationResource(FleetLookup fleet, Services services) {
             throw Rejected.invalidField("target", "is given, but " + kind.name() + " takes no target");
         }
         Map<String, String> options = request.options().orElse(Map.of());
-        HostMatch match = kind.hostMatch(options);
-        CompletionStage<Optional<InstanceKey>> target = request.target()
-                .map(text -> fleet.resolveOperand(fleet.parseKey("target", text), match)
-                        .thenApply(Optional::of))
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-        return fleet.resolveOperand(fleet.parseKey("instance", request.instance()), match)
+        FleetLookup names = fleet.matching(kind.hostMatch(options));
+        CompletionStage<Optional<InstanceKey>> target = names.resolveOptionalKey("target", request.target());
+        return names.resolveKey(request.instance())
                 .thenCombine(target, (key, targetKey) -> kind.createOperation(key, targetKey, options))
                 .thenCompose(operation -> services.run(call, operation, request.planId()))
                 .thenApply(report -> {

@@ -30,7 +30,8 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                 Endpoint.get(policyPath, "A cluster's effective settings and their origins")
                         .returns(PolicyDocument.class)
                         .mayFailWith(UNKNOWN_CLUSTER)
-                        .handledBy(call -> Reply.of(document(fleet.state(), fleet.cluster(call.path("cluster"))))),
+                        .handledBy(call ->
+                                Reply.of(document(fleet.state(), fleet.of(call).cluster(call.path("cluster"))))),
                 Endpoint.put(policyPath, "Replaces a cluster's overrides")
                         .takes(PolicyRequest.class)
                         .returns(PolicyDocument.class)
@@ -76,7 +77,7 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
     }
 
     private CompletionStage<Reply> setOverrides(Call call, boolean replaceAll, Map<String, String> settings) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         call.requireUnchanged(Optional.of(document(fleet.state(), cluster)));
         call.audit(
                 "changes",

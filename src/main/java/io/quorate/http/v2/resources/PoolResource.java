@@ -57,7 +57,7 @@ record PoolResource(FleetLookup fleet, Pools pools) {
     }
 
     private Reply listForCluster(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return list(call, key -> cluster.member(key).isPresent());
     }
 

@@ -24,8 +24,9 @@ record ProxyResource(FleetLookup fleet, ProxyStatuses proxies) {
                         .mayFailWith(ProblemCode.UNKNOWN_CLUSTER)
                         .handledBy(call -> page(
                                 call,
-                                proxies.ofCluster(
-                                        fleet.cluster(call.path("cluster")).alias()))));
+                                proxies.ofCluster(fleet.of(call)
+                                        .cluster(call.path("cluster"))
+                                        .alias()))));
     }
 
     private static Reply page(Call call, List<ProxyStatus> statuses) {

@@ -51,7 +51,8 @@ final class QuarantineResource {
                 Endpoint.get("instances/:instance/discarded", "Transactions that a server has discarded")
                         .returnsPage(DiscardDocument.class)
                         .mayFailWith(UNRESOLVABLE_NAME)
-                        .handledAsyncBy(call -> fleet.resolveKey(call.path("instance"))
+                        .handledAsyncBy(call -> fleet.of(call)
+                                .resolveKey(call.path("instance"))
                                 .thenApply(server -> list(call, discards().of(server)))),
                 Endpoint.get(
                                 "instances/:instance/own-transactions",
@@ -85,7 +86,7 @@ final class QuarantineResource {
     private CompletionStage<Reply> exportErrantTransactions(Call call) {
         int limit = Paging.limit(call);
         Optional<BinlogCoordinates> from = Paging.cursor(call, QuarantineResource::parseCoordinates);
-        return fleet.instance(call.path("instance")).thenCompose(knownServer -> {
+        return fleet.of(call).instance(call.path("instance")).thenCompose(knownServer -> {
             OracleGtidSet errantGtids = errantGtids(knownServer.member());
             return errantGtids.isEmpty()
                     ? CompletableFuture.completedFuture(Paging.pageOf(call, List.of(), 0, Optional.empty()))

@@ -99,7 +99,7 @@ final class ReadinessResource {
 
     /** A former primary or lost replica stands for the cluster that it belongs to. */
     private Reply clusterFindings(Call call) {
-        ClusterView topology = fleet.cluster(call.path("cluster"));
+        ClusterView topology = fleet.of(call).cluster(call.path("cluster"));
         ClusterView cluster =
                 LeftBehindServers.owningCluster(fleet.view(), topology).orElse(topology);
         FindingsReport report = ports.findings().report();
@@ -112,7 +112,7 @@ final class ReadinessResource {
     }
 
     private Reply renameEffects(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         String alias = call.query(ALIAS.name()).orElse(cluster.name());
         return Paging.byName(
                 call,
@@ -131,7 +131,7 @@ final class ReadinessResource {
     }
 
     private Reply queryCluster(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> query) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return query.apply(ports.recovery().readinessQueries(), cluster)
                 .map(Reply::of)
                 .orElseThrow(

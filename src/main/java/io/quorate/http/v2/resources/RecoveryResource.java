@@ -111,7 +111,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
     }
 
     private Reply listForCluster(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         ClusterRecoveries clusterRecoveries = ClusterRecoveries.of(
                 cluster.topology(), cluster.alias(), history().recoveries());
         return list(call, recovery -> clusterRecoveries.includes(recovery.id(), recovery.failure()));
@@ -154,7 +154,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private FailureFilter failureFilter(Call call) {
         Optional<String> cluster = call.query(CLUSTER.name());
-        Optional<ClusterRecoveries> currentClusterRecoveries = cluster.flatMap(fleet::findCluster)
+        Optional<ClusterRecoveries> currentClusterRecoveries = cluster.flatMap(fleet.of(call)::findCluster)
                 .map(view -> ClusterRecoveries.of(
                         view.topology(), view.alias(), history().recoveries()));
         Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));

@@ -103,7 +103,7 @@ record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator
     }
 
     private Reply domainInstance(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return services.clusters()
                 .domainInstance(cluster)
                 .map(server -> Reply.of(new DomainInstance(cluster.name(), cluster.domain(), server)))
@@ -111,7 +111,7 @@ record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator
     }
 
     private CompletionStage<Reply> setDomainInstance(Call call) {
-        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        ClusterView cluster = fleet.of(call).cluster(call.path("cluster"));
         return services.clusters()
                 .setDomainInstance(call, cluster)
                 .thenApply(key -> Reply.of(new DomainInstance(cluster.name(), cluster.domain(), key.toString())));

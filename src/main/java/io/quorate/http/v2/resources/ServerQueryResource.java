@@ -50,7 +50,8 @@ final class ServerQueryResource {
                 Endpoint.get("instances/:instance/errant-logs", "The binary logs that contain errant transactions")
                         .returns(QueryResultDocument.class)
                         .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .handledAsyncBy(call -> fleet.instance(call.path("instance"))
+                        .handledAsyncBy(call -> fleet.of(call)
+                                .instance(call.path("instance"))
                                 .thenCompose(knownServer -> linesReply(
                                         knownServer,
                                         ports.operations()
@@ -63,7 +64,8 @@ final class ServerQueryResource {
                         .takes(STATEMENT)
                         .returns(QueryResultDocument.class)
                         .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .handledAsyncBy(call -> fleet.instance(call.path("instance"))
+                        .handledAsyncBy(call -> fleet.of(call)
+                                .instance(call.path("instance"))
                                 .thenCompose(knownServer -> linesReply(
                                         knownServer,
                                         ports.operations()
@@ -85,8 +87,9 @@ final class ServerQueryResource {
     private CompletionStage<Reply> compatibility(Call call) {
         String source =
                 call.query(SOURCE.name()).orElseThrow(() -> Rejected.invalidParameter(SOURCE.name(), "", "host:port"));
-        return fleet.instance(call.path("instance"))
-                .thenCombine(fleet.resolveKey(SOURCE.name(), source), (knownServer, sourceKey) -> {
+        return fleet.of(call)
+                .instance(call.path("instance"))
+                .thenCombine(fleet.of(call).resolveKey(SOURCE.name(), source), (knownServer, sourceKey) -> {
                     InstanceKey instance = knownServer.member().key();
                     PlanContext planContext = fleet.planContext(
                             instance,

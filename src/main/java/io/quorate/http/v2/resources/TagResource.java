@@ -61,7 +61,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
     }
 
     private CompletionStage<Reply> list(Call call) {
-        return fleet.resolveKey(call.path("instance")).thenApply(key -> {
+        return fleet.of(call).resolveKey(call.path("instance")).thenApply(key -> {
             List<TagDocument> documents = tags.of(key).entrySet().stream()
                     .map(tag -> new TagDocument(key.toString(), tag.getKey(), tag.getValue()))
                     .toList();
@@ -71,7 +71,8 @@ record TagResource(FleetLookup fleet, Tags tags) {
 
     private CompletionStage<Reply> tag(Call call) {
         String name = call.path("tag");
-        return fleet.resolveKey(call.path("instance"))
+        return fleet.of(call)
+                .resolveKey(call.path("instance"))
                 .thenApply(key -> tag(key, name)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, key + " has no tag '" + name + "'")));
@@ -87,7 +88,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
             throw Rejected.invalidField(
                     "value", "has " + value.length() + " characters; expected at most " + Tags.MAX_VALUE_LENGTH);
         }
-        return fleet.resolveKey(call.path("instance")).thenCompose(key -> {
+        return fleet.of(call).resolveKey(call.path("instance")).thenCompose(key -> {
             call.requireUnchanged(tag(key, name));
             return tags.put(call, key, name, value)
                     .thenApply(state -> Reply.of(new TagDocument(key.toString(), name, value)));

@@ -4,6 +4,7 @@ import static io.quorate.service.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.control.observe.readmodel.HostMatch;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.health.timeline.Timeline;
@@ -67,7 +68,7 @@ record TimelineResource(FleetLookup fleet, TimelineCache timelines) {
 
     /** A former primary or lost replica stands for the cluster that it belongs to. */
     private Reply clusterTimeline(Call call) {
-        ClusterView topology = fleet.cluster(call.path("cluster"));
+        ClusterView topology = fleet.of(call).cluster(call.path("cluster"));
         FleetView view = fleet.view();
         ClusterView cluster = LeftBehindServers.owningCluster(view, topology).orElse(topology);
         Timeline timeline = timelines.of(view);
@@ -117,7 +118,7 @@ record TimelineResource(FleetLookup fleet, TimelineCache timelines) {
         InstanceKey key = fleet.parseKey(SERVER.name(), text);
         return entries.stream().anyMatch(entry -> entry.involves(key))
                 ? key
-                : NameLookup.resolveInstance(fleet.view(), key);
+                : NameLookup.resolveInstance(fleet.view(), key, HostMatch.SUBSTRING);
     }
 
     private static Optional<Instant> time(Call call, QueryParameter parameter) {
@@ -138,7 +139,7 @@ record TimelineResource(FleetLookup fleet, TimelineCache timelines) {
 
     private Reply lag(Call call) {
         return Reply.of(LagHistoryDocument.of(
-                fleet.cluster(call.path("cluster")).topology(),
+                fleet.of(call).cluster(call.path("cluster")).topology(),
                 fleet.ports().readModel().lagHistory(),
                 fleet.now()));
     }

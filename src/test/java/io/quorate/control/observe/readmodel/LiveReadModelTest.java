@@ -230,10 +230,11 @@ class LiveReadModelTest {
     void findsAClusterByIdAfterItsPrimaryChanges() {
         publishUnanalyzed(model, SampleServers.shopTopology());
         log.propose(new ClusterChange.RegisterCluster("db0:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
-        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306)).isEmpty();
+        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306, HostMatch.EXACT))
+                .isEmpty();
 
         log.propose(new ClusterChange.RenameCluster("db0:3306", "db1:3306", ""));
-        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306))
+        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306, HostMatch.EXACT))
                 .map(ClusterView::name)
                 .contains("db1:3306");
     }

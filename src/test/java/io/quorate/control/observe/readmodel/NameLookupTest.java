@@ -34,7 +34,8 @@ class NameLookupTest {
         LiveReadModel model = model(log);
         log.propose(new ClusterChange.RegisterCluster("pay1:3306", "c-1", "billing", new TreeSet<>()));
         log.propose(new ClusterChange.RenameCluster("pay1:3306", "pay2:3306", "billing"));
-        assertThat(NameLookup.resolveCluster(model.view(), "billing", 3306).map(ClusterView::name))
+        assertThat(NameLookup.resolveCluster(model.view(), "billing", 3306, HostMatch.SUBSTRING)
+                        .map(ClusterView::name))
                 .contains("pay1:3306");
     }
 
@@ -56,7 +57,8 @@ class NameLookupTest {
                 "'', -",
             })
     void findsAClusterByNameAliasOrPartialHostName(String hint, String expected) {
-        assertThat(NameLookup.resolveCluster(view, hint, 3306).map(ClusterView::name))
+        assertThat(NameLookup.resolveCluster(view, hint, 3306, HostMatch.SUBSTRING)
+                        .map(ClusterView::name))
                 .isEqualTo(Optional.ofNullable(expected));
     }
 
@@ -69,12 +71,14 @@ class NameLookupTest {
         "1.1.1.1:3306, 1.1.1.1:3306"
     })
     void completesAPartialHostNameIfItMatchesOnlyOneServer(String inputKey, String expected) {
-        assertThat(NameLookup.resolveInstance(view, key(inputKey))).isEqualTo(key(expected));
+        assertThat(NameLookup.resolveInstance(view, key(inputKey), HostMatch.SUBSTRING))
+                .isEqualTo(key(expected));
     }
 
     @Test
     void returnsAnInvalidKeyUnchanged() {
         InstanceKey detachedKey = new InstanceKey("//db1", 3306);
-        assertThat(NameLookup.resolveInstance(view, detachedKey)).isEqualTo(detachedKey);
+        assertThat(NameLookup.resolveInstance(view, detachedKey, HostMatch.SUBSTRING))
+                .isEqualTo(detachedKey);
     }
 }
