@@ -36,6 +36,7 @@ class RequestedProtectionsTest {
             SSLCertFile            | 'SSLCertFile': 'c'
             RaftTLSCertFile        | $RAFT, 'RaftTLSCertFile': 'c'
             ConsulCAFile           | 'ConsulAddress': 'consul.test', 'ConsulCAFile': 'ca'
+            ConsulScheme           | 'ConsulAddress': 'http://consul.test', 'ConsulScheme': 'https'
             EtcdCAFile             | 'EtcdAddress': 'etcd.test', 'EtcdCAFile': 'ca'
             Proxies                | 'ProxySQLAdminAddress': 'p', 'ProxySQLWriterHostgroup': 1, 'ProxySQLReaderHostgroup': 1
             PreventCrossDataCenterMasterFailover | 'PreventCrossDataCenterMasterFailover': true

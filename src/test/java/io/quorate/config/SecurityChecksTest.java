@@ -93,6 +93,21 @@ class SecurityChecksTest {
         assertThat(keysOf(findings, Severity.WARNING)).isEqualTo(keys);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                  | 'Debug': false
+            UseSSL RaftTLSEnabled               | $BASIC
+            AuthenticationMethod RaftTLSEnabled | $TLS
+            """)
+    void hraftdsAddressOptionsOpenThePortsUnlessAProtectionIsAskedFor(String keys, String settings) {
+        Configuration config = load("$NETWORK, $RAFT, 'RaftBind': '10.0.0.1', " + settings)
+                .configuration()
+                .orElseThrow();
+
+        assertThat(keysOf(SecurityChecks.ofKeyValueNode(config), Severity.ERROR))
+                .isEqualTo(keys);
+    }
+
     /** These are the access settings of the Raft sample that orchestrator ships. */
     @ParameterizedTest
     @ValueSource(strings = {"7", "8", "9"})
