@@ -14,11 +14,15 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -68,8 +72,8 @@ class CopyHookScriptIT {
         variables.put("QUORATE_TARGET_SERVER_ID", "1");
         assertRefused(donor, target, "server_id");
 
+        permit(target);
         variables.put("QUORATE_TARGET_GTIDS", "");
-        variables.remove("QUORATE_TARGET_SERVER_ID");
         assertRefused(donor, target, "0-" + target.port() + "-1");
 
         permit(target);
@@ -103,12 +107,12 @@ class CopyHookScriptIT {
 
         Path relabelled = folder.resolve("relabelled");
         hosts.ssh().installProgram("restorecon", "for last; do :; done; ls \"$last\" >" + relabelled);
-        variables.put("COPY_START", "test -e " + relabelled + " && " + hosts.request("start") + " && false");
+        hosts.forceCommand("COPY_START='test -e " + relabelled + " && " + hosts.request("start") + " && false'");
         assertThat(run(donor, target).exitCode()).isNotZero();
         assertThat(Files.readAllLines(relabelled)).contains("shop").doesNotContain("precious");
 
         // The data is the donor's now, so the permitted GTIDs no longer apply to a repetition of this copy.
-        variables.remove("COPY_START");
+        hosts.forceCommand("");
         target.execute("SET GLOBAL read_only = 1");
         assertCopied(donor, target);
         long process = target.pid();
@@ -118,6 +122,70 @@ class CopyHookScriptIT {
         variables.put("QUORATE_COPY_ID", "another");
         assertThat(run(donor, target).exitCode()).isNotZero();
         assertThat(target.pid()).isEqualTo(process);
+    }
+
+    @Test
+    void theKeyRunsOnlyTheStepsOfACopy() throws IOException {
+        SandboxServer donor = asDonor(start(), "");
+        SandboxServer target = asTarget(start());
+        String port = String.valueOf(target.port());
+        String data = target.dataFolder().toString();
+        assertThat(request(step(port, data, "find_data"))).isEqualTo(new Result(0, data + "\n"));
+
+        Path marker = folder.resolve("marker");
+        for (String refused : List.of(
+                "touch " + marker,
+                "quorate-copy-1",
+                step(port, data, "sql", "DROP DATABASE precious"),
+                step("first", data, "find_data"),
+                step(port, data, "receive_backup"),
+                step(port, folder + "/other", "claim", ""))) {
+            Result result = request(refused);
+            assertThat(result.exitCode()).as(refused).isOne();
+            assertThat(result.output()).startsWith("copy-mariadb: ");
+        }
+        assertThat(marker).doesNotExist();
+
+        variables.put("COPY_STOP", "true");
+        assertRefused(donor, target, "COPY_STOP");
+        variables.clear();
+        hosts.ssh().authorize("restrict");
+        assertRefused(donor, target, "forced command");
+    }
+
+    private static String step(String port, String data, String... step) {
+        return Stream.concat(Stream.of(port, "copy", "1", "1", "", data), Stream.of(step))
+                .map(value -> "." + Base64.getEncoder().encodeToString(value.getBytes(UTF_8)))
+                .collect(Collectors.joining(" ", "quorate-copy-1 ", ""));
+    }
+
+    private Result request(String command) throws IOException {
+        List<String> words = new ArrayList<>(List.of(hosts.ssh().client().split(" ", -1)));
+        words.addAll(List.of("127.0.0.1", command));
+        return run(new ProcessBuilder(words).redirectInput(Path.of("/dev/null").toFile()));
+    }
+
+    @Test
+    void theOwnerOfTheDataUnpacksAndPreparesTheBackup() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give the data to another user");
+        SandboxServer donor = asDonor(start(), "");
+        SandboxServer target = asTarget(start());
+        Files.setOwner(
+                target.dataFolder(),
+                folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+        hosts.forceCommand("COPY_STAGING=" + folder);
+        hosts.ssh().installProgram("mbstream", "[ $(id -un) = nobody ] && exec /usr/bin/mbstream \"$@\"");
+        hosts.ssh().installProgram("mariadb-backup", """
+                case "$*" in *--prepare*) [ $(id -un) = nobody ] || exit 1 ;; esac
+                exec /usr/bin/mariadb-backup "$@"
+                """);
+
+        assertCopied(donor, target);
+
+        assertThat(Files.getOwner(target.dataFolder().resolve("shop/orders.ibd"))
+                        .getName())
+                .isEqualTo("nobody");
     }
 
     @Test
@@ -232,11 +300,17 @@ class CopyHookScriptIT {
         return server;
     }
 
+    /** Keeps the server's current state as the permitted one for later runs. */
     private void permit(SandboxServer target) {
+        variables.putAll(permission(target));
+    }
+
+    private static Map<String, String> permission(SandboxServer target) {
         String gtids = target.queryOne("SELECT CONCAT(@@gtid_current_pos, ',', @@gtid_binlog_state)")
                 .orElseThrow();
-        variables.put("QUORATE_TARGET_GTIDS", MariaDbGtidSet.parse(gtids).toLine());
-        variables.put("QUORATE_TARGET_SERVER_ID", String.valueOf(target.port()));
+        return Map.of(
+                "QUORATE_TARGET_GTIDS", MariaDbGtidSet.parse(gtids).toLine(),
+                "QUORATE_TARGET_SERVER_ID", String.valueOf(target.port()));
     }
 
     private void assertRefused(SandboxServer donor, SandboxServer target, String cause) throws IOException {
@@ -263,7 +337,8 @@ class CopyHookScriptIT {
 
     private Result run(SandboxServer donor, SandboxServer target) throws IOException {
         ProcessBuilder hook = new ProcessBuilder(CopyHosts.HOOK.toString());
-        hook.environment().putAll(hosts.hookVariables());
+        hook.environment().put("COPY_SSH", hosts.ssh().client());
+        hook.environment().putAll(permission(target));
         hook.environment()
                 .putAll(Map.of(
                         "QUORATE_COPY_ID", "copy",

@@ -20,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +53,9 @@ public final class CopyHosts implements AutoCloseable {
         try {
             this.ssh =
                     distribution.isMariaDb() ? Optional.of(new LoopbackSsh(folder.resolve("ssh"))) : Optional.empty();
+            if (ssh.isPresent()) {
+                forceCommand("");
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -74,17 +76,14 @@ public final class CopyHosts implements AutoCloseable {
     }
 
     private String shippedHook() {
-        return hookVariables().entrySet().stream()
-                .map(variable -> variable.getKey() + "='" + variable.getValue() + "' ")
-                .collect(Collectors.joining("", "", HOOK.toString()));
+        return "COPY_SSH='" + ssh().client() + "' " + HOOK;
     }
 
-    Map<String, String> hookVariables() {
-        return Map.of(
-                "COPY_SSH", ssh().client(),
-                "COPY_LOGIN", "--no-defaults --host=127.0.0.1 --port=%PORT% --user=root",
-                "COPY_STOP", request("stop"),
-                "COPY_START", request("start"));
+    /** Restricts the nodes' key as the manual does, with these further assignments of variables. */
+    void forceCommand(String variables) throws IOException {
+        ssh().authorize("restrict,command=\"COPY_LOGIN='--no-defaults --host=127.0.0.1 --port=%PORT% --user=root'"
+                + " COPY_STOP='" + request("stop") + "' COPY_START='" + request("start") + "' " + variables + " " + HOOK
+                + " --serve\"");
     }
 
     /** Only for MariaDB. */

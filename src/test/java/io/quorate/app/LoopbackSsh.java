@@ -70,7 +70,7 @@ final class LoopbackSsh implements AutoCloseable {
         Files.writeString(folder.resolve("sshd_config"), """
                 ListenAddress 127.0.0.1:%2$d
                 HostKey %1$s/host_key
-                AuthorizedKeysFile %1$s/client_key.pub
+                AuthorizedKeysFile %1$s/authorized_keys
                 AuthenticationMethods publickey
                 StrictModes no
                 PidFile none
@@ -99,6 +99,12 @@ final class LoopbackSsh implements AutoCloseable {
         assertThat(process.onExit().join().exitValue()).as(output).isZero();
     }
 
+    /** Admits the client's key with these options of {@code authorized_keys}, from the next connection on. */
+    void authorize(String options) throws IOException {
+        Files.writeString(
+                folder.resolve("authorized_keys"), options + " " + Files.readString(folder.resolve("client_key.pub")));
+    }
+
     /** The client's command line, up to the host name. Every host name leads to this server. */
     String client() {
         return "ssh -F " + folder + "/ssh_config -o BatchMode=yes --";
@@ -107,7 +113,7 @@ final class LoopbackSsh implements AutoCloseable {
     /** Installs a shell script that remote commands find before the system's program of that name. */
     void installProgram(String name, String script) throws IOException {
         Path file = Files.writeString(folder.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
-        assertThat(file.toFile().setExecutable(true)).isTrue();
+        assertThat(file.toFile().setExecutable(true, /* ownerOnly= */ false)).isTrue();
     }
 
     /** Also ends the sessions, which outlive the listening process. */
