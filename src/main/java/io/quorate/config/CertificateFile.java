@@ -4,6 +4,7 @@ import io.quorate.config.hooks.HookDefinition;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.AlertKeys;
 import io.quorate.config.keys.ProxyKeys;
+import io.quorate.model.proxies.ProxyDefinition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,17 +19,15 @@ import java.util.stream.Stream;
  */
 public record CertificateFile(Path path, Optional<Path> privateKey) {
 
-    private static final String PROXY_CA_FIELD = "caFile";
-
     /** The files of the features that the configuration turns on, each once. */
     public static List<CertificateFile> inUse(Configuration config) {
         List<CertificateFile> files = new ArrayList<>(TlsFileChecks.filesOfKeys(config));
         config.get(AlertKeys.ALERT_RECEIVERS)
                 .values()
                 .forEach(receiver -> receiver.caFile().map(Path::of).ifPresent(file -> files.add(ofCas(file))));
-        config.get(ProxyKeys.PROXIES)
-                .values()
-                .forEach(proxy -> proxy.option(PROXY_CA_FIELD).map(Path::of).ifPresent(file -> files.add(ofCas(file))));
+        for (ProxyDefinition proxy : config.get(ProxyKeys.PROXIES).values()) {
+            files.addAll(of(proxy));
+        }
         Stream.concat(
                         Stream.of(HookPoint.values()).map(config::hooks),
                         config.hookSets().values().stream().flatMap(set -> set.values().stream()))
@@ -39,6 +38,17 @@ public record CertificateFile(Path path, Optional<Path> privateKey) {
                     }
                 });
         return files.stream().distinct().toList();
+    }
+
+    static List<CertificateFile> of(ProxyDefinition proxy) {
+        Optional<Path> key = proxy.option(ProxyDefinition.KEY_FILE).map(Path::of);
+        return Stream.concat(
+                        proxy.option(ProxyDefinition.CA_FILE).map(file -> ofCas(Path.of(file))).stream(),
+                        proxy
+                                .option(ProxyDefinition.CERT_FILE)
+                                .map(file -> new CertificateFile(Path.of(file), key))
+                                .stream())
+                .toList();
     }
 
     private static CertificateFile ofCas(Path file) {

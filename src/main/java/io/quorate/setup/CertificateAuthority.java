@@ -38,7 +38,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Issues the nodes' certificates. */
+/** Issues the certificates of the nodes, and of the servers that the nodes connect to. */
 record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
     /** The longest lifetime that macOS and iOS accept for a server's certificate. */
@@ -49,13 +49,18 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     /** Certificates are backdated, so that a host with a slow clock accepts them. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
 
+    private static final String NODE_UNIT = "quorate";
+
+    /** Differs from the nodes', so that a list of valid organizational units admits only nodes. */
+    private static final String SERVER_UNIT = "server";
+
     private static final int MAX_COMMON_NAME_LENGTH = 64;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     static CertificateAuthority create(Instant now) throws IOException, GeneralSecurityException {
         KeyPair keys = newKeys();
         // Browsers confuse two authorities that have the same name.
-        X500Name name = name("Quorate CA " + new BigInteger(32, RANDOM).toString(16));
+        X500Name name = name(NODE_UNIT, "Quorate CA " + new BigInteger(32, RANDOM).toString(16));
         return selfSigned(name, keys, now);
     }
 
@@ -83,19 +88,39 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     /** @param hosts the node's host names and addresses, its own name first */
     X509Certificate issue(List<String> hosts, PublicKey nodeKey, Instant now)
             throws IOException, GeneralSecurityException {
+        // A node is also the client of the other nodes.
+        return issue(
+                builder(subject(), name(NODE_UNIT, hosts.get(0)), nodeKey, now, NODE_LIFETIME),
+                hosts,
+                KeyPurposeId.id_kp_serverAuth,
+                KeyPurposeId.id_kp_clientAuth);
+    }
+
+    /**
+     * A certificate for a proxy or a MySQL server, which cannot log in as a node. It lasts as long as the authority,
+     * because no node warns before it expires.
+     */
+    X509Certificate issueForServer(List<String> hosts, PublicKey serverKey, Instant now)
+            throws IOException, GeneralSecurityException {
+        Duration lifetime =
+                Duration.between(now, certificate.getNotAfter().toInstant()).plus(CLOCK_TOLERANCE);
+        return issue(
+                builder(subject(), name(SERVER_UNIT, hosts.get(0)), serverKey, now, lifetime),
+                hosts,
+                KeyPurposeId.id_kp_serverAuth);
+    }
+
+    private X509Certificate issue(X509v3CertificateBuilder builder, List<String> hosts, KeyPurposeId... purposes)
+            throws IOException, GeneralSecurityException {
         GeneralName[] names = hosts.stream()
                 .distinct()
                 .map(host -> new GeneralName(
                         HostPattern.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
         X509Certificate issued = sign(
-                builder(subject(), name(hosts.get(0)), nodeKey, now, NODE_LIFETIME)
-                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                        // A node is also the client of the other nodes.
-                        .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
-                            KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                        }))
+                        .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
                         .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
                         .addExtension(
                                 Extension.authorityKeyIdentifier,
@@ -137,9 +162,9 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     }
 
-    private static X500Name name(String commonName) {
+    private static X500Name name(String unit, String commonName) {
         return new X500NameBuilder()
-                .addRDN(BCStyle.OU, "quorate")
+                .addRDN(BCStyle.OU, unit)
                 .addRDN(BCStyle.CN, commonName.substring(0, Math.min(commonName.length(), MAX_COMMON_NAME_LENGTH)))
                 .build();
     }

@@ -48,6 +48,11 @@ record ConfigText(String text) {
         return with(List.of(key.name(), name), value);
     }
 
+    /** Sets one field of such an entry, and keeps its other fields. */
+    ConfigText withField(Key<?> key, String name, String field, Object value) throws IOException {
+        return with(List.of(key.name(), name, field), value);
+    }
+
     private ConfigText with(List<String> path, Object value) throws IOException {
         try (JsonParser parser = JSON.createParser(text.toCharArray())) {
             parser.nextToken();

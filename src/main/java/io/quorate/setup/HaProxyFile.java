@@ -8,14 +8,9 @@ import java.util.stream.Collectors;
 /**
  * The complete configuration of one HAProxy. {@code conf/haproxy-managed.cfg} is generated from this class.
  *
+ * @param allowed the IP addresses or networks to which an operator has limited the runtime API; empty for no limit
  */
-public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
-
-    /**
-     * @param addresses the IP addresses or networks that may use the runtime API
-     * @param isChosen whether an operator has chosen them, so that later files keep them
-     */
-    public record Access(List<String> addresses, boolean isChosen) {}
+public record HaProxyFile(List<ProxyCluster> clusters, List<String> allowed) {
 
     static final String CHOSEN_MARK = " # from --allow";
 
@@ -64,12 +59,14 @@ public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
                   option tcplog
                   option dontlog-normal
 
-                # The runtime API has no password, so only the Quorate nodes may connect.
+                # The runtime API has no password, so a client needs a certificate from the authority of the Quorate nodes.
+                # %8$s holds this host's certificate and key.
                 listen quorate_runtime_api
-                  bind 0.0.0.0:%4$d
-                  tcp-request connection reject unless %5$s
+                  bind 0.0.0.0:%4$d ssl crt /etc/haproxy/%8$s ca-file /etc/haproxy/%9$s verify required
+                %5$s\
                   maxconn 100
-                  timeout client 1m
+                  # Also limits a handshake, during which any host occupies one of those connections.
+                  timeout client 5s
                   server runtime /run/haproxy/admin.sock
 
                 # Each MySQL server is named as Quorate names it. Keep "disabled": without it, an HAProxy that has no saved route
@@ -85,12 +82,17 @@ public record HaProxyFile(List<ProxyCluster> clusters, Access access) {
                 CONNECTIONS_PER_CLUSTER * clusters.size() + CONNECTIONS_FOR_QUORATE,
                 DEFAULTS,
                 RUNTIME_API_PORT,
-                "{ src " + String.join(" ", access.addresses()) + " }" + (access.isChosen() ? CHOSEN_MARK : ""),
+                allowed.isEmpty()
+                        ? ""
+                        : "  tcp-request connection reject unless { src " + String.join(" ", allowed) + " }"
+                                + CHOSEN_MARK + "\n",
                 HaProxyKind.NO_ADDRESS,
                 clusters.stream()
                         .map(cluster -> routes(
                                 cluster.alias(), cluster.servers(), "0.0.0.0", cluster.number(), cluster.number() + 1))
-                        .collect(Collectors.joining("\n")));
+                        .collect(Collectors.joining("\n")),
+                ProxyCertificates.IDENTITY,
+                ProxyCertificates.AUTHORITY);
     }
 
     /** The two sections that Quorate controls: one for writes and one for reads. */

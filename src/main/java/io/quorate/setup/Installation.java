@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Changes a {@link SetupFolder} that {@link NewInstallation} has written. */
 public record Installation(SetupFolder folder) {
 
-    /** Gives every node a new certificate. */
+    /** Gives every node a new certificate, and every proxy that needs one. */
     public FileChanges.Result renew(List<String> addedNames, Instant now) throws IOException, GeneralSecurityException {
         List<String> nodes = folder.nodes();
         FileChanges files = new FileChanges(folder);
@@ -25,6 +25,7 @@ public record Installation(SetupFolder folder) {
         for (String node : nodes) {
             certificates.renew(node, addedNames, files);
         }
+        ProxyCertificates.renew(certificates, files);
         return files.write();
     }
 

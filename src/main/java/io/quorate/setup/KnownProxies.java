@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -41,8 +43,8 @@ public record KnownProxies(Collection<ProxyDefinition> entries, Optional<SetupFo
                 clusters.add(new ProxyCluster(
                         alias,
                         isHaProxy(entry)
-                                ? haProxyServers(earlierFile(proxy, alias, ProxySetup.HAPROXY_FILE), alias)
-                                : proxySqlServers(earlierFile(proxy, alias, ProxySetup.PROXYSQL_FILE), number),
+                                ? haProxyServers(earlierFile(proxy, ProxySetup.HAPROXY_FILE), alias)
+                                : proxySqlServers(earlierFile(proxy, ProxySetup.PROXYSQL_FILE), number),
                         number));
             }
         }
@@ -67,15 +69,26 @@ public record KnownProxies(Collection<ProxyDefinition> entries, Optional<SetupFo
     public List<String> chosenAddresses(List<InstanceKey> proxies) throws IOException {
         List<String> addresses = new ArrayList<>();
         for (InstanceKey proxy : proxies) {
-            for (ProxyCluster cluster : clustersAt(proxy)) {
-                RUNTIME_API_RULE
-                        .matcher(earlierFile(proxy, cluster.alias(), ProxySetup.HAPROXY_FILE))
-                        .results()
-                        .forEach(rule ->
-                                addresses.addAll(List.of(rule.group(1).strip().split(" +", -1))));
-            }
+            RUNTIME_API_RULE
+                    .matcher(earlierFile(proxy, ProxySetup.HAPROXY_FILE))
+                    .results()
+                    .forEach(rule ->
+                            addresses.addAll(List.of(rule.group(1).strip().split(" +", -1))));
         }
         return addresses.stream().distinct().toList();
+    }
+
+    /** The TLS fields that an entry at this address already has. */
+    Optional<Map<String, Object>> tlsFields(InstanceKey proxy) {
+        return entriesAt(proxy).stream()
+                .filter(entry -> entry.option(ProxyDefinition.CERT_FILE).isPresent())
+                .findFirst()
+                .map(entry -> {
+                    Map<String, Object> fields = new LinkedHashMap<>();
+                    ProxyDefinition.TLS_FILES.forEach(
+                            field -> entry.option(field).ifPresent(file -> fields.put(field, file)));
+                    return fields;
+                });
     }
 
     /** Empty unless the entry names exactly one cluster. */
@@ -90,7 +103,7 @@ public record KnownProxies(Collection<ProxyDefinition> entries, Optional<SetupFo
                 : entry.option("writerHostgroup").map(Integer::valueOf);
     }
 
-    private List<ProxyDefinition> entriesAt(InstanceKey proxy) {
+    List<ProxyDefinition> entriesAt(InstanceKey proxy) {
         return entries.stream()
                 .filter(entry -> InstanceKey.parse(entry.address(), ProxySetup.PROXYSQL_ADMIN_PORT)
                         .equals(Optional.of(proxy)))
@@ -106,21 +119,15 @@ public record KnownProxies(Collection<ProxyDefinition> entries, Optional<SetupFo
         return number.isEmpty()
                 || aliasOf(entry).isEmpty()
                 || (isHaProxy(entry)
-                        ? !entry.options().isEmpty()
+                        ? !ProxyDefinition.TLS_FILES.containsAll(entry.options().keySet())
                         : !entry.option("readerHostgroup").equals(Optional.of(Integer.toString(number.get() + 1))));
     }
 
-    /** A released version wrote only the cluster's folder, so that is read if the proxy's file lacks the cluster. */
-    private String earlierFile(InstanceKey proxy, String alias, String name) throws IOException {
-        StringBuilder text = new StringBuilder();
-        for (String owner : List.of(proxy.host(), alias)) {
-            Optional<Path> file =
-                    folder.map(setup -> setup.proxyFiles(owner).resolve(name)).filter(Files::exists);
-            if (file.isPresent()) {
-                text.append(FileErrors.readText(file.get())).append('\n');
-            }
-        }
-        return text.toString();
+    /** Empty if there is no such file. */
+    private String earlierFile(InstanceKey proxy, String name) throws IOException {
+        Optional<Path> file = folder.map(setup -> setup.proxyFiles(proxy.host()).resolve(name))
+                .filter(Files::exists);
+        return file.isPresent() ? FileErrors.readText(file.get()) : "";
     }
 
     private static List<InstanceKey> haProxyServers(String text, String alias) {

@@ -62,7 +62,8 @@ record NodeCertificates(SetupFolder folder, CertificateAuthority authority, Inst
         return new ArrayList<>(names.stream().skip(1).toList());
     }
 
-    private X509Certificate current(String node) {
+    /** @throws IllegalArgumentException if another authority has issued the certificate */
+    X509Certificate current(String node) {
         Path file = folder.nodeFiles(node).resolve(SetupFolder.NODE_CERTIFICATE);
         X509Certificate certificate = Pem.certificates(file).get(0);
         if (!authority.hasIssued(certificate)) {

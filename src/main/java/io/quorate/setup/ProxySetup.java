@@ -5,7 +5,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.proxies.ProxyDefinition;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,12 +24,14 @@ import java.util.stream.Stream;
  *
  * @param proxies by host
  * @param entries this cluster's entries of {@code Proxies}, by name
+ * @param addedFields the TLS fields that the other entries of these HAProxies still lack, by the entry's name
  * @param omittedEntries the names of the proxies' hand-written entries, which the files do not cover
  */
 public record ProxySetup(
         String alias,
         Map<String, ProxyFiles> proxies,
         Map<String, Map<String, Object>> entries,
+        Map<String, Map<String, Object>> addedFields,
         List<String> omittedEntries) {
 
     /** @param byName the configuration first */
@@ -42,23 +45,45 @@ public record ProxySetup(
     private static final String HOLD_SCRIPT = "haproxy-hold.lua";
     private static final int MAX_ENTRY_NAME_LENGTH = 64;
 
-    /** @param addresses the proxies' runtime APIs */
+    /**
+     * @param addresses the proxies' runtime APIs
+     * @param allowed see {@link HaProxyFile}
+     * @param tlsFields for a proxy whose entries have none yet
+     */
     public static ProxySetup haProxy(
-            ProxyCluster cluster, List<InstanceKey> addresses, HaProxyFile.Access access, KnownProxies known)
+            ProxyCluster cluster,
+            List<InstanceKey> addresses,
+            List<String> allowed,
+            Map<String, Object> tlsFields,
+            KnownProxies known)
             throws IOException {
         Map<String, ProxyFiles> proxies = new LinkedHashMap<>();
         for (InstanceKey proxy : addresses) {
             List<ProxyCluster> clusters = clustersOf(proxy, cluster, known, "port");
             requireNoServerOnItsPorts(proxy.host(), clusters);
             Map<String, String> files = new LinkedHashMap<>();
-            files.put(HAPROXY_FILE, new HaProxyFile(clusters, access).text());
+            files.put(HAPROXY_FILE, new HaProxyFile(clusters, allowed).text());
             files.put(HOLD_SCRIPT, ShippedFiles.read(HOLD_SCRIPT));
             proxies.put(proxy.host(), new ProxyFiles(clusters, files));
+        }
+        Map<String, Map<String, Object>> entries = entries("haproxy", cluster.alias(), addresses, proxy -> {
+            Map<String, Object> fields = new LinkedHashMap<>(writerAddress(proxy, cluster.number()));
+            fields.putAll(known.tlsFields(proxy).orElse(tlsFields));
+            return fields;
+        });
+        Map<String, Map<String, Object>> addedFields = new LinkedHashMap<>();
+        for (InstanceKey proxy : addresses) {
+            known.entriesAt(proxy).stream()
+                    .filter(entry -> !entries.containsKey(entry.name())
+                            && entry.option(ProxyDefinition.CERT_FILE).isEmpty())
+                    .forEach(entry ->
+                            addedFields.put(entry.name(), known.tlsFields(proxy).orElse(tlsFields)));
         }
         return new ProxySetup(
                 cluster.alias(),
                 proxies,
-                entries("haproxy", cluster.alias(), addresses, proxy -> writerAddress(proxy, cluster.number())),
+                entries,
+                addedFields,
                 addresses.stream()
                         .flatMap(proxy -> known.customEntries(proxy).stream())
                         .map(ProxyDefinition::name)
@@ -95,7 +120,11 @@ public record ProxySetup(
             return fields;
         };
         return new ProxySetup(
-                cluster.alias(), proxies, entries("proxysql", cluster.alias(), addresses, fieldsOf), List.of());
+                cluster.alias(),
+                proxies,
+                entries("proxysql", cluster.alias(), addresses, fieldsOf),
+                Map.of(),
+                List.of());
     }
 
     /**
@@ -196,22 +225,32 @@ public record ProxySetup(
                 .collect(Collectors.joining(",\n", "\"" + ProxyKeys.PROXIES.name() + "\": {\n", "\n}"));
     }
 
+    /** One line for each entry that needs further fields. */
+    public List<String> addedFieldsText() {
+        return addedFields.entrySet().stream()
+                .map(entry ->
+                        "Add these fields to the entry " + entry.getKey() + ": " + ConfigText.json(entry.getValue()))
+                .toList();
+    }
+
     /**
      * Writes the proxies' files, and adds the entries to every node's configuration.
      *
      * @param password ProxySQL's admin password; empty for HAProxy
      */
-    public FileChanges.Result save(SetupFolder folder, Secret password) throws IOException {
+    public FileChanges.Result save(SetupFolder folder, Secret password) throws IOException, GeneralSecurityException {
         FileChanges changes = new FileChanges(folder);
-        // Scripts written for a released version copy the folder of a cluster, so that must not drop the other
-        // clusters.
-        proxies.values().stream()
-                .sorted(Comparator.comparingInt(files -> files.clusters().size()))
-                .forEach(files ->
-                        files.clusters().forEach(cluster -> put(files, folder.proxyFiles(cluster.alias()), changes)));
-        proxies.forEach((host, files) -> put(files, folder.proxyFiles(host), changes));
+        List<String> haProxies = new ArrayList<>();
+        proxies.forEach((host, files) -> {
+            files.byName()
+                    .forEach((name, text) -> changes.put(folder.proxyFiles(host).resolve(name), text));
+            if (files.byName().containsKey(HAPROXY_FILE)) {
+                haProxies.add(host);
+            }
+        });
+        ProxyCertificates.createMissing(folder, haProxies, Instant.now(), changes);
         for (String node : folder.nodes()) {
-            folder.requireValid(node);
+            Map<String, ProxyDefinition> existing = folder.requireValid(node).get(ProxyKeys.PROXIES);
             if (!password.reveal().isEmpty()) {
                 changes.put(folder.nodeFiles(node).resolve(passwordFile(alias)), password.reveal() + "\n");
             }
@@ -219,12 +258,14 @@ public record ProxySetup(
             for (Map.Entry<String, Map<String, Object>> entry : entries.entrySet()) {
                 text = text.withEntry(ProxyKeys.PROXIES, entry.getKey(), entry.getValue());
             }
+            for (String name : existing.keySet()) {
+                for (Map.Entry<String, Object> field :
+                        addedFields.getOrDefault(name, Map.of()).entrySet()) {
+                    text = text.withField(ProxyKeys.PROXIES, name, field.getKey(), field.getValue());
+                }
+            }
             changes.put(folder.configuration(node), text.text());
         }
         return changes.write();
-    }
-
-    private static void put(ProxyFiles files, Path target, FileChanges changes) {
-        files.byName().forEach((name, text) -> changes.put(target.resolve(name), text));
     }
 }

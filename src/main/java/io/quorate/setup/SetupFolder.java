@@ -46,8 +46,18 @@ public record SetupFolder(Path root, ConfigEnvironment environment) {
         return root.resolve("servers");
     }
 
-    public Path proxyFiles(String alias) {
-        return root.resolve("proxies").resolve(alias);
+    public Path proxyFiles(String host) {
+        return root.resolve("proxies").resolve(host);
+    }
+
+    /** The hosts that have a folder of {@link #proxyFiles}. */
+    List<String> proxies() throws IOException {
+        Path parent = root.resolve("proxies");
+        try (Stream<Path> folders = Files.isDirectory(parent) ? Files.list(parent) : Stream.empty()) {
+            return folders.map(folder -> String.valueOf(folder.getFileName()))
+                    .sorted()
+                    .toList();
+        }
     }
 
     Path backups() {

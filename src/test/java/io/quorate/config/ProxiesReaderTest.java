@@ -58,6 +58,8 @@ class ProxiesReaderTest {
             {"type": "haproxy", "clusters": ["a"], "address": "lb"}                          | "address"
             {"type": "haproxy", "clusters": ["a"], "address": "lb:99999"}                    | "address"
             {"type": "haproxy", "clusters": ["a"], "address": ["lb:1"]}                      | "address"
+            {"type": "haproxy", "clusters": ["a"], "address": "lb:1", "certFile": "c"}       | caFile
+            {"type": "haproxy", "clusters": ["a"], "address": "/s", "caFile": "c"}           | Unix socket
             {"type": "haproxy", "address": "/s"}                                             | "clusters"
             {"type": "haproxy", "clusters": ["shop-*"], "address": "/s"}                     | alias~=
             {"type": "haproxy", "clusters": ["alias~=("], "address": "/s"}                   | "clusters"

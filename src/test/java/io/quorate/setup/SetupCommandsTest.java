@@ -309,23 +309,71 @@ class SetupCommandsTest {
         assertThat(both).content().contains("maxconn 16200", "{ src 10.1.0.0/16 }");
         assertThat(routesIn(folder.proxyFiles("lb2").resolve("haproxy.cfg")))
                 .containsExactly("4000 db1:3306 db3:3306", "4001 db1:3306 db3:3306");
-        assertThat(folder.proxyFiles("shop").resolve("haproxy.cfg")).hasSameTextualContentAs(both);
-        assertThat(folder.proxyFiles("billing").resolve("haproxy.cfg")).hasSameTextualContentAs(both);
+        assertThat(folder.proxies()).containsExactly("lb1", "lb2");
     }
 
     @Test
-    void aSecondClusterKeepsTheServersOfAReleasedFile() throws IOException {
+    void theOtherEntriesOfAnHaProxyGetTlsTogetherWithItsFile() throws IOException {
+        succeed("init 10.0.0.1");
+        Path file = folder.configuration("10.0.0.1");
+        ConfigText text = ConfigText.read(file);
+        for (String host : List.of("lb1", "lb2")) {
+            text = text.withEntry(
+                    ProxyKeys.PROXIES,
+                    host,
+                    Map.of(
+                            "type",
+                            "haproxy",
+                            "clusters",
+                            List.of("old"),
+                            "address",
+                            host + ":9999",
+                            "readerBackend",
+                            ""));
+        }
+        Files.writeString(file, text.text());
+
+        succeed("proxy-config shop db1 --haproxy lb1 --save");
+
+        Map<String, ProxyDefinition> proxies = folder.requireValid("10.0.0.1").get(ProxyKeys.PROXIES);
+        assertThat(requireNonNull(proxies.get("shop-lb1")).options()).containsOnlyKeys(ProxyDefinition.TLS_FILES);
+        assertThat(requireNonNull(proxies.get("lb1")).options())
+                .containsOnlyKeys("readerBackend", "caFile", "certFile", "keyFile");
+        assertThat(requireNonNull(proxies.get("lb2")).options()).containsOnlyKeys("readerBackend");
+    }
+
+    @Test
+    void withoutAFolderHaProxyAlsoNeedsTheNodesCertificates() throws IOException {
+        Path configuration = Files.writeString(directory.resolve("node.json"), "{\"SSLCAFile\": \"/pki/ca.pem\"}");
+
+        int status = Main.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err, true))
+                .execute("proxy-config", "shop", "db1", "--haproxy=lb1", "--config=" + configuration);
+
+        assertThat(status).as("%s", err).isZero();
+        assertThat(out.toString()).containsPattern(":9999 ssl .* verify required");
+        assertThat(err.toString()).contains("\"caFile\": \"/pki/ca.pem\"");
+    }
+
+    @Test
+    void aProxysCertificateIsRenewedOnlyWithTheAuthority() throws IOException, GeneralSecurityException {
         succeed("init " + NODES);
-        succeed("proxy-config shop db1 db2 --haproxy lb1 --save");
-        Files.delete(folder.proxyFiles("lb1").resolve("haproxy.cfg"));
-        Files.writeString(
-                folder.proxyFiles("shop").resolve("haproxy.cfg"),
-                "listen shop_primary\r\n  bind 0.0.0.0:3306\r\n  server db7:3306 db7:3306 disabled\r\n");
+        succeed("proxy-config shop db1 --haproxy lb1 --save");
+        Path identity = folder.proxyFiles("lb1").resolve(ProxyCertificates.IDENTITY);
+        Installation installation = new Installation(folder);
 
-        succeed("proxy-config billing db4 --haproxy lb1 --port 3308 --save");
+        assertThat(installation.renew(List.of(), Instant.now()).replaced()).doesNotContain(identity);
+        assertThat(installation
+                        .renew(List.of(), Instant.now().plus(Duration.ofDays(3000)))
+                        .replaced())
+                .contains(identity);
 
-        assertThat(routesIn(folder.proxyFiles("lb1").resolve("haproxy.cfg")))
-                .containsExactly("3306 db7:3306", "3307 db7:3306", "3308 db4:3306", "3309 db4:3306");
+        assertThat(Pem.certificates(identity).get(0).getNotAfter())
+                .isEqualTo(
+                        Pem.certificates(folder.authorityCertificate()).get(0).getNotAfter());
+        assertThat(identity.resolveSibling(ProxyCertificates.AUTHORITY))
+                .hasSameTextualContentAs(folder.authorityCertificate());
     }
 
     @ParameterizedTest
@@ -337,7 +385,7 @@ class SetupCommandsTest {
                 "--proxysql p",
                 "--proxysql p --hostgroup 11"
             })
-    void aClashWithAnotherClusterIsRefused(String options) throws IOException {
+    void aClashWithAnotherClusterIsRefused(String options) throws IOException, GeneralSecurityException {
         succeed("init " + NODES);
         succeed("proxy-config shop db1 --haproxy lb1 --save");
         ProxySetup.proxySql(
@@ -370,7 +418,7 @@ class SetupCommandsTest {
     }
 
     @Test
-    void savingAddsTheProxiesToEveryNodeAndCanBeRepeated() throws IOException {
+    void savingAddsTheProxiesToEveryNodeAndCanBeRepeated() throws IOException, GeneralSecurityException {
         succeed("init " + NODES);
 
         succeed("proxy-config " + SERVERS + " --haproxy lb1,lb2 --save");
@@ -386,7 +434,7 @@ class SetupCommandsTest {
         succeed("proxy-config " + SERVERS + " --haproxy lb1,lb2 --save --port 4000");
 
         assertThat(contents()).isEqualTo(before);
-        assertThat(folder.proxyFiles("shop").resolve("haproxy-hold.lua"))
+        assertThat(folder.proxyFiles("lb1").resolve("haproxy-hold.lua"))
                 .hasSameTextualContentAs(Path.of("conf/haproxy-hold.lua"));
         for (String node : folder.nodes()) {
             assertThat(folder.load(node).findings()).isEmpty();

@@ -6,9 +6,11 @@ import io.quorate.config.FileErrors;
 import io.quorate.model.Secret;
 import io.quorate.model.alerts.ReceiverType;
 import io.quorate.setup.AlertTarget;
+import io.quorate.setup.FileChanges;
 import io.quorate.setup.Installation;
 import io.quorate.setup.NewInstallation;
 import io.quorate.setup.NodeName;
+import io.quorate.setup.ProxyCertificates;
 import io.quorate.setup.ServerPlaces;
 import io.quorate.setup.SetupFolder;
 import java.io.Console;
@@ -118,14 +120,18 @@ public final class InitCommand implements Callable<Integer> {
         }
         Installation installation = new Installation(folder);
         if (renews) {
-            installation.renew(names, Instant.now()).replacementNotice().forEach(out::println);
+            FileChanges.Result result = installation.renew(names, Instant.now());
+            result.replacementNotice().forEach(out::println);
             out.println("Copy each node's replaced files to its /etc/quorate. No restart is needed.");
+            if (result.replaced().stream().anyMatch(file -> file.endsWith(ProxyCertificates.IDENTITY))) {
+                out.println("Copy each proxy's replaced files to its /etc/haproxy, and reload HAProxy.");
+            }
             return;
         }
         NodeName node = NodeName.parse(addedNode.orElseThrow());
         installation.add(node, names, Instant.now()).replacementNotice().forEach(out::println);
         out.println("Wrote " + folder.node(node.host()));
-        out.println("If you use HAProxy, first run quorate proxy-config again, so that HAProxy admits the new node.");
+        out.println("Run quorate prepare again for each cluster, so that the servers admit the new node.");
         out.println("Then copy the folder's content to the node's /etc and start the node. It joins by itself.");
     }
 

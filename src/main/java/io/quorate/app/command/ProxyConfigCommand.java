@@ -1,28 +1,26 @@
 package io.quorate.app.command;
 
 import io.quorate.config.Configuration;
-import io.quorate.config.NodeAddress;
 import io.quorate.config.keys.ProxyKeys;
-import io.quorate.config.keys.RaftKeys;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.setup.FileChanges;
 import io.quorate.setup.HaProxyFile;
 import io.quorate.setup.KnownProxies;
+import io.quorate.setup.ProxyCertificates;
 import io.quorate.setup.ProxyCluster;
 import io.quorate.setup.ProxySetup;
 import io.quorate.setup.SetupFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -77,7 +75,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
             paramLabel = "ADDRESS",
             split = ",",
             description =
-                    "The IP addresses or networks that may control HAProxy. Default: the earlier choice, or the nodes' addresses.")
+                    "Limits HAProxy's control port, which needs a node's certificate, to these IP addresses or networks. Default: the earlier choice, or no limit.")
     private List<String> allowed = List.of();
 
     @Option(names = "--proxysql", paramLabel = "HOST[:PORT]", split = ",", description = "ProxySQL's admin interfaces.")
@@ -105,7 +103,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
     private SetupOptions setupOptions = new SetupOptions();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, GeneralSecurityException {
         if (haProxies.isEmpty() == proxySqls.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Give either --haproxy or --proxysql");
         }
@@ -122,7 +120,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
                         folder));
         ProxySetup setup = haProxies.isEmpty()
                 ? proxySql(keys, known)
-                : haProxy(keys, known, folder.map(SetupFolder::nodes).orElseGet(() -> nodesIn(configuration)));
+                : haProxy(keys, known, ProxyCertificates.nodeFields(configuration));
         setup.omittedEntries()
                 .forEach(name -> spec.commandLine()
                         .getErr()
@@ -134,13 +132,14 @@ public final class ProxyConfigCommand implements Callable<Integer> {
         } else {
             out.print(setup.configuration());
             out.flush();
-            spec.commandLine().getErr().printf("%nAdd this to every node's configuration:%n%s%n", setup.entriesText());
+            printInstructions(setup, spec.commandLine().getErr());
         }
         out.flush();
         return 0;
     }
 
-    private ProxySetup haProxy(List<InstanceKey> keys, KnownProxies known, List<String> nodes) throws IOException {
+    private ProxySetup haProxy(List<InstanceKey> keys, KnownProxies known, Map<String, Object> tlsFields)
+            throws IOException {
         requireAbsent("--haproxy", "--hostgroup", "--proxysql-user");
         int reservedPort = HaProxyFile.RUNTIME_API_PORT;
         List<InstanceKey> proxies = addresses(haProxies, reservedPort);
@@ -164,11 +163,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
                             + " is not an IPv4 address or a network such as 10.0.0.0/24");
         }
         List<String> chosen = allowed.isEmpty() ? known.chosenAddresses(proxies) : allowed;
-        return ProxySetup.haProxy(
-                new ProxyCluster(alias, keys, writerPort),
-                proxies,
-                new HaProxyFile.Access(chosen.isEmpty() ? nodeAddresses(nodes) : chosen, !chosen.isEmpty()),
-                known);
+        return ProxySetup.haProxy(new ProxyCluster(alias, keys, writerPort), proxies, chosen, tlsFields, known);
     }
 
     private ProxySetup proxySql(List<InstanceKey> keys, KnownProxies known) throws IOException {
@@ -185,7 +180,7 @@ public final class ProxyConfigCommand implements Callable<Integer> {
                 new ProxyCluster(alias, keys, writerHostgroup), proxies, proxySqlUser, clientPort, known);
     }
 
-    private void save(ProxySetup setup, PrintWriter out) throws IOException {
+    private void save(ProxySetup setup, PrintWriter out) throws IOException, GeneralSecurityException {
         SetupFolder folder = setupOptions
                 .folder()
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -201,38 +196,20 @@ public final class ProxyConfigCommand implements Callable<Integer> {
                 result.created().isEmpty() && result.replaced().isEmpty()
                         ? "The files are up to date."
                         : "Install these files on the proxies and the nodes, and reload those that are running.");
-    }
-
-    /** Resolved now, because HAProxy would refuse to start whenever a node's name does not resolve. */
-    private static List<String> nodeAddresses(List<String> nodes) {
-        List<String> addresses = new ArrayList<>();
-        for (String node : nodes) {
-            List<String> found;
-            try {
-                found = Stream.of(InetAddress.getAllByName(node))
-                        .filter(address -> !address.isLoopbackAddress())
-                        .map(InetAddress::getHostAddress)
-                        .filter(IPAddress::isValidIPv4)
-                        .toList();
-            } catch (UnknownHostException e) {
-                found = List.of();
-            }
-            require(
-                    !found.isEmpty(),
-                    "the node " + node + " has no IPv4 address here that HAProxy could see; give the nodes' addresses"
-                            + " with --allow");
-            addresses.addAll(found);
+        if (!result.created().isEmpty()) {
+            out.println("Run quorate prepare again, so that the servers admit Quorate's check through the proxy.");
         }
-        require(!addresses.isEmpty(), "the nodes are unknown; use --setup, --config or --allow");
-        return addresses.stream().distinct().sorted().toList();
     }
 
-    private static List<String> nodesIn(Optional<Configuration> configuration) {
-        return configuration.stream()
-                .flatMap(values -> values.get(RaftKeys.RAFT_NODES).stream())
-                .flatMap(entry -> NodeAddress.parseWithOptionalNodeId(entry, 0).stream())
-                .map(NodeAddress::host)
-                .toList();
+    private void printInstructions(ProxySetup setup, PrintWriter err) {
+        err.printf("%nAdd this to every node's configuration:%n%s%n", setup.entriesText());
+        setup.addedFieldsText().forEach(err::println);
+        if (!haProxies.isEmpty()) {
+            err.println("HAProxy needs two files in /etc/haproxy: " + ProxyCertificates.AUTHORITY
+                    + " with the authority"
+                    + " of the nodes' certificates, and " + ProxyCertificates.IDENTITY + " with a certificate for its"
+                    + " host name, followed by the key. With the folder of quorate init, --save issues both.");
+        }
     }
 
     /** The hosts have no character with a meaning in HAProxy's configuration or in SQL. */

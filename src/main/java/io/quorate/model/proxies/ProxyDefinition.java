@@ -27,6 +27,17 @@ public record ProxyDefinition(
     /** The type of a cluster's JDBC drivers, which act as a proxy without being configured. */
     public static final String DRIVER_TYPE = "jdbc";
 
+    /** The option that names the CAs of the proxy's certificate. */
+    public static final String CA_FILE = "caFile";
+
+    /** The option that names the certificate which a node presents to the proxy. */
+    public static final String CERT_FILE = "certFile";
+
+    /** The option that names the private key of {@link #CERT_FILE}. */
+    public static final String KEY_FILE = "keyFile";
+
+    public static final List<String> TLS_FILES = List.of(CA_FILE, CERT_FILE, KEY_FILE);
+
     public ProxyDefinition {
         clusters = List.copyOf(clusters);
         options = Map.copyOf(options);

@@ -174,6 +174,8 @@ class IsolatedDataCenterIT {
 
     private Process startProxy(DataCenters dataCenters) throws IOException {
         String text = Files.readString(Path.of("conf/haproxy-mysql.cfg"))
+                // These nodes have no certificates.
+                .replaceAll(".*default-server ssl .*| verifyhost .*", "")
                 .replace("3300", Integer.toString(FreePort.allocate()))
                 .replace("0.0.0.0:3306", "127.0.0.1:" + writePort)
                 .replace("0.0.0.0:3307", "127.0.0.1:" + readPort);

@@ -104,15 +104,17 @@ class ProductionSetupIT {
                                 + " https://node2.example.com:3000/api/clusters",
                         0))
                 .isEqualTo("401");
-        assertThat(askRuntimeApiFrom("node1")).contains("Name: HAProxy");
-        assertThat(askRuntimeApiFrom("db1"))
-                .as("the runtime API's answer to a host that is not a node")
-                .isEmpty();
+        assertThat(askRuntimeApi("-cert /etc/quorate/node.crt -key /etc/quorate/node.key"))
+                .contains("Name: HAProxy");
+        assertThat(askRuntimeApi("")).as("the answer without a certificate").doesNotContain("Name: HAProxy");
     }
 
-    /** The exit status of curl depends on when HAProxy closes the connection, so only the output counts. */
-    private String askRuntimeApiFrom(String host) {
-        return hosts.runOn(host, "echo 'show info' | curl -s --max-time 30 telnet://lb1.example.com:9999")
+    /** The exit status depends on how HAProxy closes the connection, so only the output counts. */
+    private String askRuntimeApi(String options) {
+        return hosts.runOn(
+                        "node1",
+                        "echo 'show info' | timeout 30 openssl s_client -quiet -connect lb1.example.com:9999 "
+                                + options)
                 .output();
     }
 

@@ -64,8 +64,8 @@ final class HaProxy implements Proxy {
 
     private record Snapshot(Frontend frontend, Backend writers, Backend readers) {}
 
-    private static final Pattern SCRIPT_REPLY = Pattern.compile(
-            "held=(true|false) used=(true|false)(?: saved=(yes|no|failed|off))?(?:\\n\\S+ \\+\\S*)*\\s*");
+    private static final Pattern SCRIPT_REPLY =
+            Pattern.compile("held=(true|false) used=(true|false) saved=(yes|no|failed|off)(?:\\n\\S+ \\+\\S*)+\\s*");
 
     /** Longer than the longest drain and the default read-only window together. */
     private static final int HOLD_SECONDS = 30;
@@ -198,7 +198,7 @@ final class HaProxy implements Proxy {
                         "it cannot write QUORATE_STATE_FILE, so a reload loses its route; let HAProxy's user write to that folder");
             case OFF ->
                 List.of(
-                        "a reload loses its route, and the old process holds no connections; load the current haproxy-hold.lua as in haproxy-managed.cfg");
+                        "a reload loses its route, and the old process holds no connections; load haproxy-hold.lua and set QUORATE_STATE_FILE as in haproxy-managed.cfg");
         };
     }
 
@@ -308,7 +308,6 @@ final class HaProxy implements Proxy {
         if (!hasStatistics(replies)) {
             replies = query(name -> "-1");
         }
-        boolean hasAskedForAddresses = hasSpares();
         String scriptReply = replies.get(replies.size() - 1);
         Frontend frontend = frontend(replies.get(1), replies.get(3), scriptReply);
         lastSaved = frontend.saved();
@@ -316,7 +315,7 @@ final class HaProxy implements Proxy {
         lastReaders = sections.readerBackend().isPresent()
                 ? Backend.parse(sections.readerBackend().get(), replies.get(4), replies.get(5), scriptReply)
                 : Backend.NONE;
-        return hasSpares() && !hasAskedForAddresses ? snapshot() : new Snapshot(frontend, lastWriters, lastReaders);
+        return new Snapshot(frontend, lastWriters, lastReaders);
     }
 
     private boolean hasStatistics(List<String> replies) throws ProxyException {
@@ -338,7 +337,8 @@ final class HaProxy implements Proxy {
                     commands.add("show stat " + selector.apply(backend) + " 4 -1");
                 });
         // Last, because the reply is a help text if the script is not loaded.
-        commands.add("show quorate " + sections.arguments() + (hasSpares() ? addressesArgument() : ""));
+        commands.add("show quorate " + sections.arguments()
+                + (sections.readerBackend().isPresent() ? "" : " -") + " addresses");
         String reply = api.query(commands);
         List<String> replies = List.of(reply.split("\n\n", commands.size()));
         if (List.of("user", "operator").contains(replies.get(0))) {
@@ -346,14 +346,10 @@ final class HaProxy implements Proxy {
         }
         if (!replies.get(0).equals("admin") || replies.size() < commands.size()) {
             throw new ProxyException("the address is not the stats socket of HAProxy 2.6 or newer; it answered \""
-                    + RuntimeApi.excerpt(reply) + "\"");
+                    + RuntimeApi.excerpt(reply) + "\""
+                    + api.tlsRemedy());
         }
         return replies;
-    }
-
-    /** Sent only if needed, because an older script takes the dash for a backend. */
-    private String addressesArgument() {
-        return sections.readerBackend().isPresent() ? " addresses" : " - addresses";
     }
 
     private Frontend frontend(String statistics, String serverStatistics, String scriptReply) throws ProxyException {
@@ -367,6 +363,10 @@ final class HaProxy implements Proxy {
         }
         Matcher script = SCRIPT_REPLY.matcher(scriptReply);
         boolean hasScript = script.matches();
+        if (!hasScript && scriptReply.startsWith("held=")) {
+            throw new ProxyException(
+                    "its haproxy-hold.lua is outdated; install the one of this Quorate release, and reload HAProxy");
+        }
         return new Frontend(
                 List.of("OPEN", "FULL").contains(row.text("status")) && row.number("slim") > 0,
                 hasScript && Boolean.parseBoolean(script.group(1)),
@@ -375,8 +375,6 @@ final class HaProxy implements Proxy {
                         && !Boolean.parseBoolean(script.group(2))
                         && isServerUsed
                         && !row.text("stot").equals("0"),
-                hasScript && script.group(3) != null
-                        ? Saved.valueOf(script.group(3).toUpperCase(Locale.ROOT))
-                        : Saved.OFF);
+                hasScript ? Saved.valueOf(script.group(3).toUpperCase(Locale.ROOT)) : Saved.OFF);
     }
 }

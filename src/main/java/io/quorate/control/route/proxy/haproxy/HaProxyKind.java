@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The configuration of a proxy of the type {@code haproxy}. */
 public final class HaProxyKind implements ProxyKind {
@@ -47,7 +48,9 @@ public final class HaProxyKind implements ProxyKind {
 
     @Override
     public List<String> optionNames() {
-        return List.of(WRITER_BACKEND, WRITER_FRONTEND, READER_BACKEND);
+        return Stream.concat(
+                        Stream.of(WRITER_BACKEND, WRITER_FRONTEND, READER_BACKEND), ProxyDefinition.TLS_FILES.stream())
+                .toList();
     }
 
     @Override
@@ -59,6 +62,14 @@ public final class HaProxyKind implements ProxyKind {
                 : ProxyDefinition.parseAddress(address).isPresent();
         if (!isValidAddress) {
             problems.add("\"address\" must be the host:port or the absolute path of HAProxy's stats socket");
+        }
+        if (ProxyDefinition.TLS_FILES.stream().anyMatch(definition.options()::containsKey)) {
+            if (RuntimeApi.isUnixSocket(address)) {
+                problems.add("a Unix socket has no TLS; remove " + String.join(", ", ProxyDefinition.TLS_FILES));
+            } else if (ProxyDefinition.TLS_FILES.stream()
+                    .anyMatch(field -> definition.option(field).orElse("").isEmpty())) {
+                problems.add("TLS needs all of " + String.join(", ", ProxyDefinition.TLS_FILES));
+            }
         }
         HaProxy.Sections sections = sections(definition, "alias");
         if (!sections.names().stream().allMatch(HaProxyKind::isName)) {
@@ -74,9 +85,7 @@ public final class HaProxyKind implements ProxyKind {
     @Override
     public Proxy open(ProxyDefinition definition, String clusterAlias, Duration timeout) {
         return new HaProxy(
-                new RuntimeApi(definition.address(), timeout),
-                sections(definition, clusterAlias),
-                new ResolvedNames(resolver));
+                new RuntimeApi(definition, timeout), sections(definition, clusterAlias), new ResolvedNames(resolver));
     }
 
     private static HaProxy.Sections sections(ProxyDefinition definition, String alias) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.app.Main;
 import io.quorate.base.dns.NameLookups;
 import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
@@ -86,18 +87,21 @@ class HaProxyRuntimeApiIT {
     }
 
     private void holdAndReleaseThroughAnotherNode() throws Exception {
+        holdAndRelease(haproxy.writerAddress(), open(haproxy.adminAddress().toString(), "shop", Map.of()));
+    }
+
+    private void holdAndRelease(InstanceKey writerAddress, Proxy nextLeader) throws Exception {
         proxy.route(route(first, second), ALLOWED);
-        try (Socket early = connect(haproxy.writerAddress());
+        try (Socket early = connect(writerAddress);
                 Socket earlyAtServer = first.accept()) {
             proxy.hold(ALLOWED);
             proxy.hold(ALLOWED);
-            try (Socket held = connect(haproxy.writerAddress())) {
+            try (Socket held = connect(writerAddress)) {
                 assertConnected(early, earlyAtServer);
                 assertThat(proxy.openWriterConnections()).isEqualTo(1);
                 proxy.closeWriterConnections(ALLOWED);
                 await().until(() -> proxy.openWriterConnections() == 0);
 
-                Proxy nextLeader = open(haproxy.adminAddress().toString(), "shop", Map.of());
                 nextLeader.route(route(second, first), ALLOWED);
                 assertThat(nextLeader.read()).isEqualTo(state(second, first, true));
                 nextLeader.release(ALLOWED);
@@ -435,48 +439,92 @@ class HaProxyRuntimeApiIT {
     }
 
     @Test
-    void controlsTheSampleConfigurationThroughAUnixSocket() throws Exception {
+    void anOutdatedScriptIsReported() throws Exception {
+        Path script = folder.resolve("haproxy-hold.lua");
+        Files.writeString(script, Files.readString(script).replace("topic == \"addresses\"", "false"));
+        haproxy.restart();
+
+        assertThatThrownBy(proxy::read).hasMessageContaining("haproxy-hold.lua is outdated");
+    }
+
+    @Test
+    void onlyNodesControlAnHaProxyWithTheGeneratedFiles() throws Exception {
+        Path setup = folder.resolve("setup");
+        Path stranger = folder.resolve("stranger");
+        quorate(setup, "init node1");
+        quorate(stranger, "init node1");
+        quorate(setup, "proxy-config shop " + key(first) + " " + key(second) + " --haproxy 127.0.0.1 --save");
+        Path files = setup.resolve("proxies/127.0.0.1");
         Path admin = folder.resolve("admin");
         Path operator = folder.resolve("operator");
-        String guardedAddress = "127.0.0.1:" + FreePort.allocate();
-        String sample = Files.readString(Path.of("conf/haproxy-managed.cfg"))
+        int port = FreePort.allocate();
+        String address = "127.0.0.1:" + port;
+        InstanceKey writer = new InstanceKey("127.0.0.1", FreePort.allocate());
+        String text = Files.readString(files.resolve("haproxy.cfg"))
                 .replaceAll(" (user|group) haproxy", "")
                 .replace("log /dev/log", "log stderr")
                 .replace("stats socket", "stats socket " + operator + " level operator\n  stats socket")
                 .replace("/run/haproxy/admin.sock", admin.toString())
-                .replace("0.0.0.0:9999", guardedAddress)
-                .replace("/etc/haproxy", folder.toString())
+                .replace("0.0.0.0:9999", address + ",127.0.0.2:" + port)
+                .replace("/etc/haproxy", files.toString())
                 .replace("/run/haproxy/quorate", folder + "/sample")
                 .replace("maxconn 8200", "maxconn 200")
                 .replace("maxconn 4000", "maxconn 100")
-                .replace("0.0.0.0:3306", "127.0.0.1:" + FreePort.allocate())
+                .replace("0.0.0.0:3306", writer.toString())
                 .replace("0.0.0.0:3307", "127.0.0.1:" + FreePort.allocate())
-                .replace("db1.example.com:3306 db1.example.com:3306", "db1 " + key(first))
-                .replace("db2.example.com:3306", key(second).toString())
-                .replace("db3.example.com:3306", "127.0.0.1:" + FreePort.allocate());
+                .replace("server " + key(first), "server db1");
         Process process = new ProcessBuilder(
                         program().toString(),
                         "-db",
                         "-f",
-                        Files.writeString(folder.resolve("sample.cfg"), sample).toString())
+                        Files.writeString(folder.resolve("sample.cfg"), text).toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("sample.log").toFile())
                 .start();
         try {
-            Proxy sampleProxy = open(admin.toString(), "shop", Map.of());
-            await().ignoreExceptions().until(() -> sampleProxy.read().writers().isEmpty());
+            Map<String, String> node = tlsFiles(setup, "node1");
+            proxy = open(address, "shop", node);
+            await().ignoreExceptions().until(() -> proxy.read().writers().isEmpty());
 
-            sampleProxy.route(route(first, second), ALLOWED);
+            quorate(setup, "init --add node2");
+            holdAndRelease(writer, open(address, "shop", tlsFiles(setup, "node2")));
+            quorate(setup, "init --renew");
+            proxy.route(route(first, second), ALLOWED);
 
-            assertThat(sampleProxy.read()).isEqualTo(state(first, second, false));
+            Map<String, String> foreignNode = new HashMap<>(tlsFiles(stranger, "node1"));
+            foreignNode.put("caFile", setup + "/ca.crt");
+            Map<String, String> foreignAuthority = new HashMap<>(node);
+            foreignAuthority.put("caFile", stranger + "/ca.crt");
+            String proxyIdentity = files + "/quorate-proxy.pem";
+            for (Proxy refused : List.of(
+                    open(address, "shop", Map.of()),
+                    open(address, "shop", Map.of("caFile", setup + "/ca.crt")),
+                    open(address, "shop", foreignNode),
+                    open(address, "shop", foreignAuthority),
+                    open(
+                            address,
+                            "shop",
+                            Map.of("caFile", setup + "/ca.crt", "certFile", proxyIdentity, "keyFile", proxyIdentity)),
+                    open("127.0.0.2:" + port, "shop", node))) {
+                assertThatThrownBy(() -> refused.route(route(second, first), ALLOWED))
+                        .hasMessageContaining("TLS");
+            }
+            assertThat(open(admin.toString(), "shop", Map.of()).read()).isEqualTo(state(first, second, false));
             assertThatThrownBy(open(operator.toString(), "shop", Map.of())::read)
                     .hasMessageContaining("level admin");
-            assertThatThrownBy(open(guardedAddress, "shop", Map.of())::read)
-                    .as("this host is not among the sample's nodes")
-                    .isInstanceOf(ProxyException.class);
         } finally {
             process.destroyForcibly().waitFor();
         }
+    }
+
+    private static void quorate(Path setup, String command) {
+        assertThat(Main.commandLine().execute((command + " --setup " + setup).split(" ", -1)))
+                .isZero();
+    }
+
+    private static Map<String, String> tlsFiles(Path setup, String node) {
+        Path files = setup.resolve("nodes/" + node + "/quorate");
+        return Map.of("caFile", files + "/ca.crt", "certFile", files + "/node.crt", "keyFile", files + "/node.key");
     }
 
     private static void assertConnected(Socket client, Socket server) throws IOException {
