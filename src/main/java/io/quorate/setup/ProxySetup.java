@@ -135,11 +135,11 @@ public record ProxySetup(
         String rows = clusters.stream()
                 .flatMap(cluster -> Stream.of(cluster.number(), cluster.number() + 1)
                         .flatMap(hostgroup -> cluster.servers().stream()
-                                .map(server -> "  (%d, '%s', %d, 'OFFLINE_SOFT')"
+                                .map(server -> "  (%d, '%s', %d, 'OFFLINE_SOFT', 1)"
                                         .formatted(hostgroup, server.host(), server.port()))))
                 .collect(Collectors.joining(",\n"));
         return """
-                INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, status) VALUES
+                INSERT OR IGNORE INTO mysql_servers (hostgroup_id, hostname, port, status, use_ssl) VALUES
                 %s;
                 LOAD MYSQL SERVERS TO RUNTIME;
                 SAVE MYSQL SERVERS TO DISK;

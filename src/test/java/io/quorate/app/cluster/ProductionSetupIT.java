@@ -192,7 +192,12 @@ class ProductionSetupIT {
         ManualPage manual = ManualPage.read("docs/deployment.md");
         hosts.installPackage(ProductionHosts.SPARE_NODE);
         page.run("quorate init --add node4.example.com", 0);
-        page.run(manual.section("3. Configure HAProxy").codeBlocks("sh").get(0), 0);
+        page.run(
+                statements(manual).stream()
+                        .filter(statement -> statement.startsWith("quorate prepare"))
+                        .findFirst()
+                        .orElseThrow(),
+                0);
         page.run(
                 manual.section("4. Start the nodes")
                         .codeBlocks("sh")

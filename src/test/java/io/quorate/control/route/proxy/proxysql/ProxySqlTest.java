@@ -3,6 +3,7 @@ package io.quorate.control.route.proxy.proxysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.conf.PropertyDefinitions.SslMode;
 import io.quorate.control.route.proxy.ClusterServers;
 import io.quorate.control.route.proxy.Proxy;
 import io.quorate.control.route.proxy.ProxyException;
@@ -313,7 +314,7 @@ class ProxySqlTest {
     }
 
     private static AdminLogin login(InstanceKey address, String user, String password) {
-        return new AdminLogin(address, user, Secret.of(password), false, Optional.empty());
+        return new AdminLogin(address, user, Secret.of(password), SslMode.PREFERRED, Optional.empty());
     }
 
     private Proxy open(Map<String, String> moreOptions, String cluster) {
