@@ -342,16 +342,25 @@ class AdviceIT {
     @ParameterizedTest
     @EnumSource(names = {"ASYNCHRONOUS", "LOSSLESS"})
     @Resolves(FENCED_SERVER_WRITABLE)
-    void aFormerPrimaryWhoseFenceIsNotEnforcedIsSetReadOnly(Durability durability) {
-        start(durability, Map.of("AutomaticRejoin", "never", "AwaitFailedPrimaryHours", 0));
+    void aFormerPrimaryWhoseFenceFailsIsSetReadOnly(Durability durability) {
+        start(durability, Map.of("AutomaticRejoin", "never"));
         shop.stopWrites();
+        shop.db(1).execute("SET sql_log_bin = 0", "REVOKE SUPER ON *.* FROM quorate@'%'");
         shop.db(1).kill();
         SandboxServer successor = shop.awaitWrites();
         shop.db(1).start();
         shop.awaitAdvice(SERVER_LEFT_BEHIND, "rejoin db1:3306");
-        shop.db(1).execute("SET GLOBAL read_only = 0");
+        shop.db(1)
+                .execute(
+                        "SET sql_log_bin = 0",
+                        "SET GLOBAL super_read_only = 0",
+                        "REVOKE SYSTEM_VARIABLES_ADMIN ON *.* FROM quorate@'%'",
+                        "SET GLOBAL read_only = 0");
 
-        shop.follow(FENCED_SERVER_WRITABLE, "set-read-only db1:3306");
+        JsonNode finding = shop.awaitAdvice(FENCED_SERVER_WRITABLE, "set-read-only db1:3306");
+        shop.db(1).execute("SET sql_log_bin = 0", "GRANT SYSTEM_VARIABLES_ADMIN ON *.* TO quorate@'%'");
+        shop.run(finding.at("/action/command").asText());
+        shop.awaitEnd(FENCED_SERVER_WRITABLE, finding);
 
         assertThat(shop.awaitWrites()).isEqualTo(successor);
         InProcessClient.Result refusal = shop.tryToRun("force-master-failover db1:3306");

@@ -142,11 +142,15 @@ final class RepairScript {
 
     /** Fails {@code db1} over to {@code db2} while {@code db3} is down, and starts {@code db3} again. */
     void loseReplicaInFailover() {
+        loseReplicaInFailover(Duration.ofSeconds(10));
+    }
+
+    void loseReplicaInFailover(Duration outage) {
         sim.faults().kill("db3");
         sim.sleep(Duration.ofSeconds(6));
         sim.faults().kill("db1");
         sim.awaitRecovery();
-        sim.sleep(Duration.ofSeconds(10));
+        sim.sleep(outage);
         sim.faults().endOutage("db3");
     }
 }

@@ -365,9 +365,9 @@ class ReplicationRepairTest {
     void repointsALostReplicaEvenAfterTheRejoinPeriod(Flavor flavor) {
         Simulation.run(sim -> {
             RepairScript script = new RepairScript(sim, flavor, "db2", "db3");
-            sim.configure(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS, 0);
+            sim.configure(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS, 1);
             sim.start();
-            script.loseReplicaInFailover();
+            script.loseReplicaInFailover(Duration.ofMinutes(61));
             sim.sleep(WITHIN_GRACE_PERIOD);
             assertThat(script.changesOf("db3")).isEmpty();
 

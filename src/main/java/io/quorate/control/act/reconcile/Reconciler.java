@@ -112,10 +112,7 @@ public final class Reconciler {
         this.log = services.log();
         this.settings = settings;
         this.clusters = clusters;
-        this.statuses = new TrackedStatuses(
-                log,
-                services.tasks(),
-                settings.failedPrimaryWaitPeriod().isZero() ? servers -> {} : onAwaitedServersChanged);
+        this.statuses = new TrackedStatuses(log, services.tasks(), onAwaitedServersChanged);
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
         this.actions =
@@ -307,7 +304,6 @@ public final class Reconciler {
                         .failure()
                         .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                         .isPresent()
-                && !settings.failedPrimaryWaitPeriod().isZero()
                 && log.leadership().isLeader()
                 && state.recoveries().isLargeOutage(services.tasks().instant())
                 && statuses.of(state).isFenced(key);

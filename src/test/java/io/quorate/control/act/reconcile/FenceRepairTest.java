@@ -173,14 +173,6 @@ class FenceRepairTest {
     }
 
     @Test
-    void aZeroEnforcementPeriodDisablesFencing() {
-        reconciler = newReconciler(Duration.ZERO);
-        probe("db1", DB1_WRITABLE);
-        pastRecoveries.addCompleted("db1", "db2");
-        assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
-    }
-
-    @Test
     void aPartlyPromotedCandidateIsFencedButALostReplicaIsNot() {
         String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(writer.statusChange(uid, key("db3"), Event.FENCE, "any message"));

@@ -53,8 +53,7 @@ public final class FenceRules {
 
     private static Optional<ServerRepair> fenceAfterRestart(ServerFacts facts) {
         return facts.latestValidObservation()
-                .filter(observation -> !facts.failedPrimaryWaitPeriod().isZero()
-                        && FormerPrimaries.hasRestartedWritable(facts.state(), observation))
+                .filter(observation -> FormerPrimaries.hasRestartedWritable(facts.state(), observation))
                 .map(observation -> new ServerRepair.EnforceFence(
                         FormerPrimaries.statusOf(facts.state(), facts.key()).orElseThrow(),
                         observation.instance().orElseThrow(),
@@ -89,9 +88,6 @@ public final class FenceRules {
     private Optional<ServerRepair> repairForWritableServer(Instance server) {
         if (status.state() == State.UNVERIFIED || (status.has(Flag.MIGRATED) && !isWithinLegacyFencePeriod())) {
             return statusChange(Event.RELEASED, " was writable before the upgrade and is not fenced");
-        }
-        if (facts.failedPrimaryWaitPeriod().isZero()) {
-            return Optional.empty();
         }
         Instant serverStartTime = facts.latestValidObservation()
                 .flatMap(Observation::lastChecked)
@@ -178,10 +174,8 @@ public final class FenceRules {
         boolean isWaitingForCandidate = server.isReadOnly()
                 && facts.statuses().isFenced(status.primary())
                 && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
-        Optional<ServerStatus> candidateFence = facts.statuses()
-                .of(status.primary())
-                .filter(candidate ->
-                        candidate.isFenced() && !facts.failedPrimaryWaitPeriod().isZero());
+        Optional<ServerStatus> candidateFence =
+                facts.statuses().of(status.primary()).filter(ServerStatus::isFenced);
         return mayBeReplaced && isWaitingForCandidate
                 ? Optional.empty()
                 : Optional.of(new ServerRepair.ResolveUnfinishedFailover(

@@ -59,13 +59,11 @@ final class RejoinRules {
      * The recovery that replaced this server or failed to repoint it; empty if the server may no longer rejoin
      * automatically.
      *
-     * @param rejoinPeriod the period after the recovery's end in which a server may rejoin automatically; zero
-     *     disables automatic rejoin
+     * @param rejoinPeriod the period after the recovery's end in which a server may rejoin automatically
      */
     static Optional<RecoveryRecord> recoveryAwaitingRejoin(
             ServerStatus status, RecoveryHistory history, Duration rejoinPeriod, Instant now) {
-        if (rejoinPeriod.isZero()
-                || !status.isLeftBehind()
+        if (!status.isLeftBehind()
                 || (status.has(ServerStatus.Flag.REJOIN_REFUSED) && !hasLaterPrimary(status, history))) {
             return Optional.empty();
         }

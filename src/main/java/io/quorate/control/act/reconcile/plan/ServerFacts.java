@@ -27,8 +27,7 @@ import java.util.stream.Stream;
  *
  * @param statuses the server statuses of {@code state}; passed separately because they can be expensive to derive
  * @param observations the latest observation of each server
- * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}; with zero, no rule sets a fenced server read-only or
- *     rejoins a server
+ * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}
  * @param startTimeWhenLastReadOnly for a former primary or lost replica, the start time of mysqld at the last probe
  *     that showed the server read-only; used to detect a restart since that probe
  * @param tagFirstSeenTimes when this leader first saw each of the {@link RepairRules#UNFINISHED_WORK_TAGS} on the

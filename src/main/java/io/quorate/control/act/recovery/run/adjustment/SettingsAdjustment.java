@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.adjustment;
 
 import io.quorate.config.hooks.HookPoint;
-import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -194,9 +193,6 @@ public final class SettingsAdjustment implements Procedure {
     /** Clients may still write to a former primary that restarts writable. The reconciler sets it read-only at its next probe. */
     private List<InstanceKey> formerPrimaries(Topology topology) {
         ReplicatedState state = context.services().log().state();
-        boolean areFencesEnforced =
-                context.services().policies().of(topology.name()).values().get(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS)
-                        > 0;
         Stream<InstanceKey> members = topology.members().stream()
                 .filter(member -> FormerPrimaries.isKeptReadOnly(state, member.observation()))
                 .map(Member::key);
@@ -208,7 +204,7 @@ public final class SettingsAdjustment implements Procedure {
                 .map(ServerStatus::key)
                 .filter(key ->
                         topology.member(key).isEmpty() && state.fleet().known().contains(key));
-        return areFencesEnforced ? Stream.concat(members, leftBehind).toList() : List.of();
+        return Stream.concat(members, leftBehind).toList();
     }
 
     private Optional<GtidSet> requiredGtids(Topology probedTopology) {
