@@ -113,7 +113,12 @@ final class ConfigMerger {
             findings.warning(location, key.name(), name + " is read as " + key.name() + "; use that spelling");
         }
         if (key.status() instanceof Status.NoEffect noEffect) {
-            findings.note(location, key.name(), key.name() + " has no effect. " + noEffect.reason());
+            if (key.origin() == Origin.QUORATE && entry.value().asText().equals("false")) {
+                findings.error(
+                        location, key.name(), key.name() + " cannot be turned off; remove it. " + noEffect.reason());
+            } else {
+                findings.note(location, key.name(), key.name() + " has no effect. " + noEffect.reason());
+            }
         }
         key.aliasTarget()
                 .ifPresent(canonicalKey ->

@@ -72,7 +72,13 @@ public final class Configuration implements Values {
     @Override
     @SuppressWarnings("unchecked") // ValueReader stores values of the key's type
     public <T> T get(Key<T> key) {
-        return (T) values.getOrDefault(key.name(), key.defaultValue());
+        T value = (T) values.get(key.name());
+        return value != null ? value : key.defaultIn(this);
+    }
+
+    @Override
+    public boolean isSetByUser(Key<?> key) {
+        return isExplicitlySet(key);
     }
 
     /** The commands and webhooks of one hook list, in the order of the file. */

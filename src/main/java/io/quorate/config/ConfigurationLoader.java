@@ -68,6 +68,7 @@ public final class ConfigurationLoader {
         newOverlays.forEach(merger::add);
         Configuration mergedConfig = merger.merged();
         warnAboutUnsupportedKeys(mergedConfig, findings);
+        CopiedDefaultsCheck.check(mergedConfig, findings);
         Configuration withCredentials = new CredentialsStep(environment, reader, findings).apply(mergedConfig);
         Configuration configuration = NodeNames.resolveNodeList(
                         Normalization.normalize(withCredentials, findings), environment, findings)

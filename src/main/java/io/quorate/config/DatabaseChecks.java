@@ -43,10 +43,9 @@ final class DatabaseChecks {
         }
         if (config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE)
                 && config.get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
-            checks.warn(
+            checks.error(
                     RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE,
-                    "ReplacePrimaryThatCannotWrite has no effect without the write probe; set WriteProbeSeconds to 2,"
-                            + " and run quorate prepare on each cluster",
+                    "ReplacePrimaryThatCannotWrite needs the write probe, but WriteProbeSeconds is 0; remove one of the two keys",
                     TopologyKeys.WRITE_PROBE_SECONDS);
         }
         if (!DrillSchedule.isValid(config.get(DrillKeys.SCHEDULE))) {

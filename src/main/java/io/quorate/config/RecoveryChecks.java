@@ -94,13 +94,7 @@ final class RecoveryChecks {
     }
 
     private static void checkIsolationFencing(Configuration config, Checks checks) {
-        boolean detectsDataCenters = ClassificationKeys.detectsDataCenters(config);
-        boolean usesRaft = config.get(RaftKeys.RAFT_ENABLED)
-                || config.get(RaftKeys.LOG_MODE).equals("raft");
-        if (config.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
-                && !(usesRaft
-                        && detectsDataCenters
-                        && !config.get(RaftKeys.DATA_CENTER).isEmpty())) {
+        if (config.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY) && !RecoveryKeys.canFenceIsolatedPrimary(config)) {
             checks.error(
                     RecoveryKeys.FENCE_ISOLATED_PRIMARY,
                     "FenceIsolatedPrimary needs Raft and known data centers; set RaftEnabled, DataCenter, and"

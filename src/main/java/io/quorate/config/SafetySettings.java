@@ -26,7 +26,8 @@ public record SafetySettings(Map<String, String> checksums) {
             comparablePart(key, configuration.get(key)).ifPresent(text -> {
                 CRC32 checksum = new CRC32();
                 checksum.update(text.getBytes(UTF_8));
-                boolean isDefault = comparablePart(key, key.defaultValue()).equals(Optional.of(text));
+                boolean isDefault =
+                        comparablePart(key, key.defaultIn(configuration)).equals(Optional.of(text));
                 checksums.put(key.name(), (isDefault ? DEFAULT_MARK : "") + Long.toHexString(checksum.getValue()));
             });
         }

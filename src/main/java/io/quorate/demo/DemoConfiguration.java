@@ -31,7 +31,7 @@ final class DemoConfiguration {
     record NodeSpec(SandboxHost host, int httpPort, int raftPort, Path file) {}
 
     /**
-     * Writes one file for each node, with most of the automation of {@code conf/quorate-recommended.conf.json}.
+     * Writes one file for each node, with the settings of {@code conf/quorate-recommended.conf.json}.
      *
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      * @param settings further configuration keys
@@ -49,15 +49,6 @@ final class DemoConfiguration {
             Path file = nodeFolder.resolve("quorate.conf.json");
             Map<String, Object> values = values(nodeFolder, httpPorts.get(i), raftPorts.get(i), raftPorts, seed);
             values.put("Durability", "lossless");
-            values.put("DurabilityOnTooFewReplicas", "continue");
-            values.put("DurabilityRefusePossibleLoss", true);
-            values.put("DurabilityReopenPrimary", true);
-            values.put("DurabilityPreferRemote", true);
-            values.put("DurabilityFailoversPerHour", 3);
-            values.put("DisconnectBlockingClients", true);
-            values.put("RelaxSyncingDuringCatchUp", true);
-            values.put("RepairReplication", true);
-            values.put("AutomaticRejoin", "attach");
             // MariaDB does not reveal the password that the old primary needs to become a replica.
             values.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");
             values.putAll(settings);
@@ -92,7 +83,6 @@ final class DemoConfiguration {
             values.put("DataCenter", dataCenter);
             values.put("DetectDataCenterQuery", "SELECT CONCAT('dc', @@server_id)");
             values.put("DetectClusterAliasQuery", "SELECT 'shop'");
-            values.put("FenceIsolatedPrimary", true);
             values.putAll(settings);
             Path file = nodeFolder.resolve("quorate.conf.json");
             new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), values);
@@ -113,7 +103,6 @@ final class DemoConfiguration {
         values.put("MySQLHostnameResolveMethod", "none");
         values.put("DiscoverySeeds", List.of(seed.toString()));
         values.put("RecoverMasterClusterFilters", List.of("*"));
-        values.put("FailureAgreement", "quorum");
         values.put("RaftEnabled", true);
         values.put("RaftDataDir", folder.resolve("raft").toString());
         values.put("RaftBind", "127.0.0.1:" + raftPort);

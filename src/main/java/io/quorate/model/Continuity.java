@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.model.gtid.GtidSet;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,11 +13,19 @@ import java.util.Optional;
  *     timeout, because the server may have kept running for any time
  * @param sourceLostAt the start of the first probe that found the I/O thread disconnected; empty unless the thread was connected
  *     at the probe before
+ * @param previousPosition what the server had written at the successful probe before the last one
  */
 public record Continuity(
-        Optional<Instant> knownRunningAt, Optional<Instant> refusedSince, Optional<Instant> sourceLostAt) {
+        Optional<Instant> knownRunningAt,
+        Optional<Instant> refusedSince,
+        Optional<Instant> sourceLostAt,
+        Optional<Position> previousPosition) {
 
-    static final Continuity NONE = new Continuity(Optional.empty(), Optional.empty(), Optional.empty());
+    static final Continuity NONE =
+            new Continuity(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** @param executed empty without GTIDs */
+    public record Position(Optional<GtidSet> executed, BinlogCoordinates binlogEnd, Instant readAt) {}
 
     static Continuity afterSuccess(Observation before, Instance server, Instant startedAt) {
         boolean isSameProcess = before.observer().isEmpty()
@@ -26,7 +35,7 @@ public record Continuity(
         Optional<Instant> runningAt = isSameProcess
                 ? before.continuity().knownRunningAt.or(() -> before.lastSeen().map(at -> at.plus(before.latency())))
                 : Optional.empty();
-        return new Continuity(runningAt, Optional.empty(), sourceLostAt(before, server, startedAt));
+        return new Continuity(runningAt, Optional.empty(), sourceLostAt(before, server, startedAt), positionOf(before));
     }
 
     static Continuity afterFailure(Observation before, ProbeFailure cause, Instant startedAt) {
@@ -34,7 +43,16 @@ public record Continuity(
         Optional<Instant> refusedSince = before.isLastCheckValid()
                 ? Optional.of(startedAt).filter(at -> cause.kind() == ProbeFailure.Kind.REFUSED)
                 : known.refusedSince;
-        return new Continuity(known.knownRunningAt, refusedSince, known.sourceLostAt);
+        return new Continuity(known.knownRunningAt, refusedSince, known.sourceLostAt, known.previousPosition);
+    }
+
+    private static Optional<Position> positionOf(Observation observation) {
+        return observation
+                .instance()
+                .flatMap(server -> observation
+                        .lastSeen()
+                        .map(at -> new Position(
+                                server.gtid().executed(), server.binaryLog().coordinates(), at)));
     }
 
     private static Optional<Instant> sourceLostAt(Observation before, Instance server, Instant startedAt) {

@@ -9,20 +9,12 @@ import java.util.Locale;
  * @param acknowledgements how many replicas must receive a commit before the client is told that it succeeded
  * @param blocksWrites whether commits wait while too few replicas are left. Otherwise Quorate lowers the count, or
  *     disables semi-sync.
- * @param toleratedLoss what a failover may lose while the guarantee of a lossless cluster is not in force
- * @param reopensPrimary whether a lossless cluster's primary is made writable again after a restart
  * @param prefersRemote whether commits wait for a replica in another data center, as long as a sound one exists
  * @param failoversPerHour how many failovers may follow each other within their block periods, each after the lossless
  *     cluster has become whole again; 0 for none
  */
 public record DurabilityPolicy(
-        Mode mode,
-        int acknowledgements,
-        boolean blocksWrites,
-        ToleratedLoss toleratedLoss,
-        boolean reopensPrimary,
-        boolean prefersRemote,
-        int failoversPerHour) {
+        Mode mode, int acknowledgements, boolean blocksWrites, boolean prefersRemote, int failoversPerHour) {
 
     public static final DurabilityPolicy UNMANAGED = new DurabilityPolicy(Mode.UNMANAGED, 1, true);
 
@@ -33,22 +25,7 @@ public record DurabilityPolicy(
     public static final Duration TIMEOUT = Duration.ofMillis(4_294_967_295L);
 
     public DurabilityPolicy(Mode mode, int acknowledgements, boolean blocksWrites) {
-        this(
-                mode,
-                acknowledgements,
-                blocksWrites,
-                ToleratedLoss.POSSIBLE,
-                /* reopensPrimary= */ false,
-                /* prefersRemote= */ false,
-                /* failoversPerHour= */ 0);
-    }
-
-    public enum ToleratedLoss {
-        NONE,
-        /** Commits that the primary may have acknowledged after its last probe. */
-        POSSIBLE,
-        /** Also commits that Quorate has seen. */
-        KNOWN
+        this(mode, acknowledgements, blocksWrites, /* prefersRemote= */ false, /* failoversPerHour= */ 0);
     }
 
     public enum Mode {
@@ -80,6 +57,11 @@ public record DurabilityPolicy(
 
     public boolean isLossless() {
         return mode.isLossless();
+    }
+
+    /** Whether a primary that restarts read-only with all its transactions is made writable again. */
+    public boolean reopensPrimary() {
+        return isLossless();
     }
 
     /** The number of acknowledgements that this server can wait for. MariaDB always waits for one. */

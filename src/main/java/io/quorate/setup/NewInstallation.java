@@ -2,6 +2,7 @@ package io.quorate.setup;
 
 import io.quorate.base.text.ShellWord;
 import io.quorate.config.keys.AlertKeys;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.Printable;
 import io.quorate.model.Secret;
 import io.quorate.service.users.PasswordHashes;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +37,19 @@ public record NewInstallation(
         String admin,
         String mysqlUser,
         Optional<Secret> mysqlPassword,
-        List<AlertTarget> alertTargets) {
+        List<AlertTarget> alertTargets,
+        OnTooFewReplicas onTooFewReplicas) {
+
+    /** The values of {@code DurabilityOnTooFewReplicas}. */
+    public enum OnTooFewReplicas {
+        BLOCK,
+        CONTINUE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /** The recommended sample is copied from this line on. */
     private static final String AUTOMATION_HEADING = "  // Failover and repairs";
@@ -154,8 +168,6 @@ public record NewInstallation(
                   "RaftDataDir": "/var/lib/quorate/raft",
                   "BackendDB": "sqlite",
                   "SQLite3DataFile": "/var/lib/quorate/quorate.db",
-                  // A rebuild or rewind first saves the server's errant transactions here.
-                  "ErrantTransactionsDirectory": "/var/lib/quorate/exports",
 
                   // "quorate init --renew" renews the certificates.
                   "ListenAddress": ":%d",
@@ -192,6 +204,7 @@ public record NewInstallation(
                         ConfigText.json(NODE_ACCOUNT),
                         ConfigText.json(mysqlUser))
                 + sample.substring(sample.indexOf(AUTOMATION_HEADING)));
+        text = text.with(DurabilityKeys.ON_TOO_FEW_REPLICAS, onTooFewReplicas.toString());
         for (AlertTarget target : alertTargets) {
             text = text.withEntry(AlertKeys.ALERT_RECEIVERS, target.name(), target.receiver());
         }

@@ -59,7 +59,9 @@ final class FailoverFixture implements AutoCloseable {
         this.originalPrimary = servers.primary().key();
         this.load = WriteLoad.on(servers.primary());
         Map<String, ?> values = settings.apply(servers);
-        if (values.containsKey("WriteProbeSeconds") && !values.containsKey("ObserveOnly")) {
+        boolean hasWriteProbe = values.containsKey("WriteProbeSeconds")
+                || String.valueOf(values.get("Durability")).startsWith("lossless");
+        if (hasWriteProbe && !values.containsKey("ObserveOnly")) {
             WriteProbeFixtures.prepare(servers.primary());
         }
         this.node = LocalNode.withSeeds(List.of(servers.replicas().get(0).key()), values);

@@ -49,6 +49,9 @@ final class IncidentFixture implements AutoCloseable {
         Map<String, Object> settings = RecommendedConfiguration.values();
         settings.put("Durability", durability.mode);
         settings.put("DurabilityOnTooFewReplicas", durability.onTooFewReplicas);
+        // An asynchronous cluster has these only on request.
+        settings.put("RepairReplication", true);
+        settings.put("AutomaticRejoin", "rewind");
         settings.put("InstancePollSeconds", 1);
         settings.put("DetectClusterAliasQuery", "SELECT 'shop'");
         settings.put("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'");

@@ -135,9 +135,8 @@ class ChecksTest {
                         "{\"PreventCrossDataCenterMasterFailover\": true, \"DataCenterPattern\": \"-([a-z]+)$\"}"))
                 .isEmpty();
         assertThat(files.errors("{\"RecoverLockedSemiSyncMaster\": true}")).hasSize(1);
-        assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true}")).hasSize(1);
-        assertThat(files.warnings("{\"ReplacePrimaryThatCannotWrite\": true, \"WriteProbeSeconds\": 2}"))
-                .isEmpty();
+        assertThat(files.errors("{\"ReplacePrimaryThatCannotWrite\": true, \"WriteProbeSeconds\": 0}"))
+                .hasSize(1);
     }
 
     @Test

@@ -65,7 +65,7 @@ class ConfigFuzzTest {
     void wrongTypesNeverThrowAndAlwaysNameTheKey() throws JsonProcessingException {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
-        ObjectNode sample = (ObjectNode) JSON.readTree(FullSample.text());
+        ObjectNode sample = (ObjectNode) JSON.readTree(FullSample.withEveryKeyStated());
         List<String> keyNames = new ArrayList<>();
         sample.fieldNames().forEachRemaining(keyNames::add);
         for (int round = 0; round < ROUNDS; round++) {
@@ -94,7 +94,7 @@ class ConfigFuzzTest {
     void truncatedAndCorruptedFilesNeverThrow() {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
-        String sample = FullSample.text();
+        String sample = FullSample.withEveryKeyStated();
         for (int round = 0; round < ROUNDS; round++) {
             StringBuilder text = new StringBuilder(sample.substring(0, random.nextInt(sample.length())));
             if (random.nextBoolean()) {

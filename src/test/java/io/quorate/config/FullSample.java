@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.config.keys.Area;
 import io.quorate.config.keys.Catalogue;
 import io.quorate.config.keys.Key;
-import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Reload;
 import io.quorate.config.keys.Status;
 import java.util.ArrayList;
@@ -18,8 +17,8 @@ public final class FullSample {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int MAX_COMMENT_WIDTH = 110;
     private static final String HEADER = """
-            // Every key with its default. Start from one of the smaller samples in this directory and copy
-            // the keys you need. See also docs/reference/configuration.md.
+            // Every key with its default, as a comment: a stated value counts as your choice. Start from one of the
+            // smaller samples in this directory and copy the keys you need. See also docs/reference/configuration.md.
             //
             // In any string, ${NAME} and ${env:NAME:-default} expand to an environment variable, and
             // ${file:/path} to the content of a file. Comments and trailing commas are allowed.
@@ -30,6 +29,10 @@ public final class FullSample {
 
     /** The text of {@code conf/quorate-full.conf.json}. */
     public static String text() {
+        return withEveryKeyStated().replaceAll("(?m)^  \"", "  // \"");
+    }
+
+    static String withEveryKeyStated() {
         StringBuilder text = new StringBuilder(HEADER);
         for (Area area : Catalogue.areas()) {
             List<Key<?>> keysWithDefaults =
@@ -48,8 +51,7 @@ public final class FullSample {
         text.append('\n');
         wrapLines(explanation(key))
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
-        // Setting this key to its default would allow a lossless cluster to lose commits.
-        text.append(key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS) ? "  // \"" : "  \"")
+        text.append("  \"")
                 .append(key.name())
                 .append("\": ")
                 .append(defaultValueAsJson(key))
@@ -61,6 +63,9 @@ public final class FullSample {
         if (key.status() instanceof Status.Unsupported unsupported) {
             text += " Unsupported: " + unsupported.reason();
         }
+        text += key.derivedDefault()
+                .map(derived -> " The default is `" + derived.value() + "` " + derived.condition() + ".")
+                .orElse("");
         return key.reload() == Reload.RESTART ? text + " Requires a restart." : text;
     }
 

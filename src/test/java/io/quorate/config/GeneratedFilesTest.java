@@ -51,10 +51,10 @@ class GeneratedFilesTest {
     }
 
     @Test
-    void fullSampleHasNoFindings() {
+    void aCopyOfTheFullSampleStatesNothing() {
         LoadResult result = new ConfigurationLoader(ENVIRONMENT).load(FULL_SAMPLE_FILE);
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().explicitKeyNames()).hasSizeGreaterThan(200);
+        assertThat(result.configuration().orElseThrow().explicitKeyNames()).isEmpty();
     }
 
     @Test

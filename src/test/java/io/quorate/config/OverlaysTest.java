@@ -3,6 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.app.settings.Features;
+import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.TopologyKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,35 +37,34 @@ class OverlaysTest {
                 Features.configEnvironment());
     }
 
-    private static String userAndSuperReadOnly(LiveConfiguration liveConfiguration) {
+    private static String userAndReadOnly(LiveConfiguration liveConfiguration) {
         return liveConfiguration.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " "
-                + liveConfiguration.current().get(TopologyKeys.USE_SUPER_READ_ONLY);
+                + liveConfiguration.current().get(HttpSecurityKeys.READ_ONLY);
     }
 
     @Test
     void reloadWithoutAnOverlayRevertsOnlyKeysThatTheRegularFilesSet() throws IOException {
         LiveConfiguration liveConfiguration = loadLiveConfiguration("{'MySQLTopologyUser': 'a'}");
-        String overlay = write("conf/more/x.json", "{'MySQLTopologyUser': 'b', 'UseSuperReadOnly': true}");
+        String overlay = write("conf/more/x.json", "{'MySQLTopologyUser': 'b', 'ReadOnly': true}");
         liveConfiguration.reload(Optional.of(overlay));
-        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("b true");
+        assertThat(userAndReadOnly(liveConfiguration)).isEqualTo("b true");
 
         Files.delete(Path.of(overlay));
         liveConfiguration.reload(Optional.empty());
-        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("a true");
+        assertThat(userAndReadOnly(liveConfiguration)).isEqualTo("a true");
 
         write("conf/main.json", "{}");
         liveConfiguration.reload(Optional.empty());
-        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo(" true");
+        assertThat(userAndReadOnly(liveConfiguration)).isEqualTo(" true");
     }
 
     @Test
     void aRefusedOverlayDoesNotAffectLaterReloads() {
         LiveConfiguration liveConfiguration = loadLiveConfiguration("{'MySQLTopologyUser': 'a'}");
-        assertThat(liveConfiguration.reload(
-                        Optional.of(write("conf/x.json", "{'UseSuperReadOnly': true, 'Debug': 5}"))))
+        assertThat(liveConfiguration.reload(Optional.of(write("conf/x.json", "{'ReadOnly': true, 'Debug': 5}"))))
                 .isInstanceOf(Reconfiguration.Refused.class);
         assertThat(liveConfiguration.reload(Optional.empty())).isInstanceOf(Reconfiguration.Accepted.class);
-        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("a false");
+        assertThat(userAndReadOnly(liveConfiguration)).isEqualTo("a false");
     }
 
     @Test

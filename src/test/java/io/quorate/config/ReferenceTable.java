@@ -36,10 +36,16 @@ public final class ReferenceTable {
     }
 
     private static String defaultText(Key<?> key) {
-        Object value = key.defaultValue();
         if (key.aliasTarget().isPresent()) {
             return "";
         }
+        return valueText(key.defaultValue())
+                + key.derivedDefault()
+                        .map(derived -> "; " + valueText(derived.value()) + " " + derived.condition())
+                        .orElse("");
+    }
+
+    private static String valueText(Object value) {
         if (value instanceof Secret) {
             return "`\"\"`";
         }

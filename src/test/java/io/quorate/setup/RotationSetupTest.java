@@ -42,7 +42,8 @@ class RotationSetupTest {
                         "admin",
                         "quorate",
                         Optional.empty(),
-                        List.of())
+                        List.of(),
+                        NewInstallation.OnTooFewReplicas.BLOCK)
                 .write(folder, Instant.now());
         files = new RotationFiles(folder, MySqlAccount.REPLICATION);
     }

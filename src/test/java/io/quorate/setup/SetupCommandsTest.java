@@ -12,6 +12,7 @@ import io.quorate.config.Configuration;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.AlertKeys;
 import io.quorate.config.keys.Catalogue;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.RaftKeys;
@@ -66,7 +67,8 @@ class SetupCommandsTest {
 
     @Test
     void everyNodeGetsTheRecommendedSettingsWithoutAWarning() {
-        succeed("init Node1.example.com=ams 10.0.0.2 fd00::3 --admin alice --alertmanager http://alerts:9093");
+        succeed("init Node1.example.com=ams 10.0.0.2 fd00::3 --admin alice --alertmanager http://alerts:9093"
+                + " --on-too-few-replicas continue");
 
         assertThat(folder.nodes()).containsExactly("10.0.0.2", "fd00::3", "node1.example.com");
         for (String node : folder.nodes()) {
@@ -250,11 +252,19 @@ class SetupCommandsTest {
     }
 
     @Test
+    void withoutAnAnswerCommitsWaitForAReplica() {
+        succeed("init 10.0.0.1");
+
+        assertThat(DurabilityKeys.policyIn(folder.requireValid("10.0.0.1")).blocksWrites())
+                .isTrue();
+    }
+
+    @Test
     void anAddedNodeInheritsEditsAndJoinsInsteadOfFormingACluster() throws Exception {
         succeed("init 10.0.0.1=ams --extra-name quorate.example.com");
         Path model = folder.configuration("10.0.0.1");
         Files.writeString(
-                model, Files.readString(model).replace("\"rewind\"", "\"rewind\", // mine\n\"RaftJoin\": [],"));
+                model, Files.readString(model).replace("\"lossless\",", "\"lossless\", // mine\n\"RaftJoin\": [],"));
 
         succeed("init --add node2.example.com=fra");
 

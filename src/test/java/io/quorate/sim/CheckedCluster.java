@@ -102,7 +102,8 @@ final class CheckedCluster {
                 .or(() -> Optional.of(new CachedPolicy(
                         configuration,
                         settings,
-                        new ConfiguredPolicy(configuration, Set.of(), name).forCluster(settings))));
+                        new ConfiguredPolicy(configuration, configuration.explicitKeyNames(), name)
+                                .forCluster(settings))));
         return cachedPolicy.orElseThrow().policy();
     }
 

@@ -2,9 +2,6 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
-import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.RecoveryChange;
-import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -13,10 +10,8 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Checks {@link Invariant#LOSSLESS} for the writes that clients send after this object was created. */
 final class LosslessChecks implements SimRaft.Listener {
@@ -25,9 +20,6 @@ final class LosslessChecks implements SimRaft.Listener {
     private final CheckedCluster cluster;
     private final boolean blocksWrites;
     private final int earlierWriteCount;
-
-    /** The primaries that had no guarantee when a recovery replaced them, under a policy that tolerates that. */
-    private final Set<InstanceKey> degradedPrimaries = new HashSet<>();
 
     /** Checks the first cluster, whose guarantee must be in force. */
     LosslessChecks(Simulation sim) {
@@ -47,16 +39,6 @@ final class LosslessChecks implements SimRaft.Listener {
         return Optional.ofNullable(sim.state().metadata().tags().get(server))
                 .flatMap(Acknowledgers::inTags)
                 .orElse(Acknowledgers.NONE);
-    }
-
-    @Override
-    public void committed(String node, Change change, Transition transition) {
-        if (change instanceof RecoveryChange.RegisterRecovery registration && !blocksWrites) {
-            InstanceKey server = registration.failure().key();
-            if (!recordOf(sim, server).isGuaranteed() && !cluster.setting(DurabilityKeys.REFUSE_POSSIBLE_LOSS)) {
-                degradedPrimaries.add(server);
-            }
-        }
     }
 
     /** A server that starts writable commits without semi-sync until Quorate has enabled it again. */
@@ -115,15 +97,6 @@ final class LosslessChecks implements SimRaft.Listener {
                         .isPresent();
     }
 
-    private boolean isToleratedAndReported(Write write) {
-        return degradedPrimaries.contains(write.server().key())
-                && cluster.recoveries().stream()
-                        .filter(recovery ->
-                                recovery.failure().key().equals(write.server().key()))
-                        .flatMap(recovery -> recovery.result().stream())
-                        .anyMatch(result -> result.successor().isPresent() && !result.isSuccessful());
-    }
-
     /** Under a policy that allows it, the primary took a commit that reached neither its disk nor a replica. */
     private boolean hasLostOnlyCopy(Write write, SimServer primary) {
         return write.server() == primary
@@ -169,7 +142,6 @@ final class LosslessChecks implements SimRaft.Listener {
             }
             if (primary.filter(server -> !server.hasRowOf(write)).isPresent()
                     && !wasAcknowledgedByLostReplicas(sim, cluster, write)
-                    && !isToleratedAndReported(write)
                     && !awaitsCandidate(write, primary.get())
                     && !hasLostOnlyCopy(write, primary.get())) {
                 throw new InvariantViolation(

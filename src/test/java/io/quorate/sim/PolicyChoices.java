@@ -56,8 +56,6 @@ final class PolicyChoices {
 
     /** These follow from the drawn settings and use none of the seed's numbers, so a new row keeps the mutants' seeds. */
     private static final List<Choice> DERIVED = List.of(
-            new Choice("refusePossibleLoss", 3, "true", "false"),
-            new Choice("reopenPrimary", 3, "true", "false"),
             new Choice("preferRemote", 3, "true", "false"),
             new Choice("failoversPerHour", 3, "0", "2"),
             new Choice("disconnectBlockers", 3, "true", "false"),

@@ -55,7 +55,7 @@ final class ReadinessCheck {
         this.forecastAtNanos = simulation.clock().nanoTime();
         this.dependsOnLastCommit = (forecast.maxLoss().equals(Optional.of(MaxLoss.UNRECEIVED_BY_DONORS))
                         || cluster.checked().isLossless()
-                        || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS))
+                        || cluster.checked().policy().recovery().constraints().refusesKnownLoss())
                 && cluster.checked().servers().stream()
                         .anyMatch(server -> server.isApplierBroken()
                                 || server.isDelayed()

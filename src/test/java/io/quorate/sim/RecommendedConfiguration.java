@@ -20,13 +20,18 @@ public final class RecommendedConfiguration {
 
     private RecommendedConfiguration() {}
 
+    /** The sample for a user who lets commits continue without a replica. */
     public static Map<String, Object> values() {
-        return new LinkedHashMap<>(VALUES);
+        Map<String, Object> values = new LinkedHashMap<>(VALUES);
+        values.put("DurabilityOnTooFewReplicas", "continue");
+        // The sample's nodes get this default through Raft.
+        values.put("FailureAgreement", "quorum");
+        return values;
     }
 
     /** Call before the simulation starts. */
     public static void applyTo(Simulation sim) {
-        VALUES.forEach((name, value) -> configure(sim, Catalogue.get(name), value));
+        values().forEach((name, value) -> configure(sim, Catalogue.get(name), value));
     }
 
     @SuppressWarnings("unchecked") // JSON gives a flag, a whole number, a word and a list the types of their keys.

@@ -153,7 +153,6 @@ final class RecoveryCheck {
     /** While the guarantee is suspended, only the primary could prove that a replica has its last commit. */
     private boolean isPossibleLossRefused() {
         return checked.isLossless()
-                && checked.setting(DurabilityKeys.REFUSE_POSSIBLE_LOSS)
                 && !LosslessChecks.recordOf(sim, failure.server.key()).isGuaranteed();
     }
 

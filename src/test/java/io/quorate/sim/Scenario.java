@@ -1,7 +1,10 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
+import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.RepairKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.io.IOException;
@@ -127,8 +130,14 @@ final class Scenario {
             if (plan.seed() < Plan.FIRST_SEED_WITH_REWINDS) {
                 sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
             }
+            if (usesLosslessDefaults() && plan.seed() % 2 == 0) {
+                sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+            }
             sim.recordCoverage(Coverage.RECOMMENDED_CONFIGURATION);
         } else {
+            if (!usesLosslessDefaults()) {
+                turnAutomationOff();
+            }
             if (dice.oneIn(6)) {
                 sim.configure(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
             }
@@ -154,6 +163,23 @@ final class Scenario {
         if (plan.flavor() == Flavor.MARIADB || dice.oneIn(3)) {
             JobIncidents.installRestartHook(sim);
         }
+    }
+
+    /** Lower seeds keep the scenarios for which the mutants and the regressions name them. */
+    private boolean usesLosslessDefaults() {
+        return plan.seed() >= 5_000_000;
+    }
+
+    /** The clusters' policies then turn each part on by itself. */
+    private void turnAutomationOff() {
+        sim.configure(DurabilityKeys.PREFER_REMOTE, false);
+        sim.configure(DurabilityKeys.FAILOVERS_PER_HOUR, 0);
+        sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "never");
+        sim.configure(RecoveryKeys.DISCONNECT_BLOCKING_CLIENTS, false);
+        sim.configure(RecoveryKeys.RELAX_SYNCING_DURING_CATCH_UP, false);
+        sim.configure(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE, false);
+        sim.configure(RepairKeys.REPAIR_REPLICATION, false);
+        sim.configure(TopologyKeys.USE_SUPER_READ_ONLY, false);
     }
 
     private void runEpisodes(ScenarioCluster cluster) {

@@ -53,7 +53,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
@@ -92,7 +91,7 @@ public final class SimNode {
         NodeFacts facts = new NodeFacts(name, name, "simulated", "memory", tasks.instant(), Optional.empty());
         this.readModel = new LiveReadModel(
                 log, new ClusterNaming(new TreeMap<>()), () -> facts, new ProbeSamples(Duration.ZERO), tasks);
-        ConfiguredPolicy configuredPolicy = new ConfiguredPolicy(configuration, Set.of(), name);
+        ConfiguredPolicy configuredPolicy = new ConfiguredPolicy(configuration, configuration.explicitKeyNames(), name);
         this.policies =
                 new ReplicatedPolicies(() -> configuredPolicy, () -> log.state().clusters());
         Optional<Peers> peers = startVoting(environment);
@@ -140,6 +139,10 @@ public final class SimNode {
                 recoveryServices,
                 Simulation.dataCenterOf(name),
                 () -> readModel.lookupView().clusters().stream()
+                        .filter(cluster -> recoveryServices
+                                .policies()
+                                .of(cluster.name())
+                                .fencesIsolatedPrimary(cluster.name(), cluster.alias()))
                         .map(ClusterView::topology)
                         .toList(),
                 () -> Optional.of(Duration.ZERO).filter(contactAge -> raft.hasLeaderContact(name)),

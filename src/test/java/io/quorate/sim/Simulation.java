@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.Configuration;
+import io.quorate.config.StatedValues;
 import io.quorate.config.WarmUpConfiguration;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
@@ -68,7 +69,7 @@ public final class Simulation {
 
     /** The defaults, with automatic failover of primaries. */
     private static final Configuration CONFIGURATION =
-            WarmUpConfiguration.create().with(RecoveryKeys.FAILURE_AGREEMENT, "leader");
+            StatedValues.with(WarmUpConfiguration.create(), RecoveryKeys.FAILURE_AGREEMENT, "leader");
 
     /**
      * What a simulation did.
@@ -192,7 +193,7 @@ public final class Simulation {
 
     public <T> void configure(Key<T> key, T value) {
         loop.trace().add("setup", key.name() + " = " + value);
-        configuration = configuration.with(key, value);
+        configuration = StatedValues.with(configuration, key, value);
     }
 
     /** Adds a primary and its direct replicas. */

@@ -31,9 +31,6 @@ class SuspendedGuaranteeTest {
 
     private static final Duration SEVERAL_PROBES = Duration.ofSeconds(12);
     private static final Duration SEVERAL_ATTEMPTS = Duration.ofSeconds(100);
-    private static final Map<String, String> ALLOW_POSSIBLE_LOSS = Map.of("refusePossibleLoss", "false");
-    private static final Map<String, String> ALLOW_KNOWN_LOSS =
-            Map.of("refusePossibleLoss", "false", "refuseKnownLoss", "false");
 
     private static void start(Simulation sim, Map<String, String> policy) {
         RecommendedConfiguration.applyTo(sim);
@@ -145,27 +142,18 @@ class SuspendedGuaranteeTest {
         });
     }
 
-    @Test
-    void aKnownLossIsRefusedUntilAnOperatorNamesTheSuccessor() {
+    @ParameterizedTest
+    @CsvSource({"KNOWN, true", "KNOWN, false", "POSSIBLE, false"})
+    void aLossIsRefusedUntilAnOperatorNamesTheSuccessor(Certainty certainty, boolean isDefault) {
         Simulation.run(sim -> {
-            start(sim, ALLOW_POSSIBLE_LOSS);
-            bootReplicasFirst(sim, Certainty.KNOWN);
+            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 10);
+            start(sim, isDefault ? Map.of() : Map.of("refuseKnownLoss", "false"));
+            bootReplicasFirst(sim, certainty);
             assertRefused(sim);
 
             sim.await(sim.recover("db1", Optional.of("db2")));
 
-            assertLossReported(sim, Certainty.KNOWN);
-        });
-    }
-
-    @Test
-    void aToleratedPossibleLossStaysCriticalAfterTheBlockPeriod() {
-        Simulation.run(sim -> {
-            sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 10);
-            start(sim, ALLOW_POSSIBLE_LOSS);
-            bootReplicasFirst(sim, Certainty.POSSIBLE);
-
-            assertLossReported(sim, Certainty.POSSIBLE);
+            assertLossReported(sim, certainty);
         });
     }
 
@@ -173,7 +161,8 @@ class SuspendedGuaranteeTest {
     @ValueSource(booleans = {false, true})
     void anAllowedLossIsReportedAlsoByTheNextLeader(boolean isLeaderCrashing) {
         Simulation.run(sim -> {
-            start(sim, ALLOW_KNOWN_LOSS);
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
+            startAsynchronous(sim);
             bootReplicasFirst(sim, Certainty.KNOWN);
             if (isLeaderCrashing) {
                 sim.faults()
@@ -188,13 +177,22 @@ class SuspendedGuaranteeTest {
         });
     }
 
-    @Test
-    void aKnownLossOfAnAsynchronousClusterIsReported() {
+    private static void startAsynchronous(Simulation sim) {
+        sim.addCluster("db1", "db2", "db3");
+        sim.start();
+        sim.sleep(SEVERAL_PROBES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL", "MARIADB"})
+    void aKnownLossOfAnAsynchronousClusterNeedsANamedSuccessor(Flavor flavor) {
         Simulation.run(sim -> {
-            sim.addCluster("db1", "db2", "db3");
-            sim.start();
-            sim.sleep(SEVERAL_PROBES);
+            sim.setFlavor(flavor);
+            startAsynchronous(sim);
             bootReplicasFirst(sim, Certainty.KNOWN);
+            assertRefused(sim);
+
+            sim.await(sim.recover("db1", Optional.of("db2")));
 
             assertLossReported(sim, Certainty.KNOWN);
         });

@@ -31,7 +31,7 @@ final class DataCenterDialog {
                 places.put(servers.get(i), parts[1]);
             }
         }
-        boolean isWanted = config.get(DurabilityKeys.PREFER_REMOTE)
+        boolean isWanted = DurabilityKeys.policyIn(config).prefersRemote()
                 && config.get(ClassificationKeys.DETECT_DATA_CENTER_QUERY).isEmpty()
                 && probing.dataCenter().isEmpty();
         this.unplaced = servers.stream()

@@ -9,6 +9,7 @@ import io.quorate.setup.AlertTarget;
 import io.quorate.setup.FileChanges;
 import io.quorate.setup.Installation;
 import io.quorate.setup.NewInstallation;
+import io.quorate.setup.NewInstallation.OnTooFewReplicas;
 import io.quorate.setup.NodeName;
 import io.quorate.setup.ProxyCertificates;
 import io.quorate.setup.ServerPlaces;
@@ -46,6 +47,7 @@ public final class InitCommand implements Callable<Integer> {
             "--admin",
             "--mysql-user",
             "--mysql-password-file",
+            "--on-too-few-replicas",
             "--alertmanager",
             "--slack-url-file",
             "--pagerduty-key-file");
@@ -77,6 +79,12 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "The password, if that account already exists. Default: a new password.")
     private Optional<Path> mysqlPasswordFile = Optional.empty();
+
+    @Option(
+            names = "--on-too-few-replicas",
+            paramLabel = "block|continue",
+            description = "Whether commits wait while no replica can acknowledge them. Default: ask, or block.")
+    private Optional<OnTooFewReplicas> onTooFewReplicas = Optional.empty();
 
     @Option(names = "--alertmanager", paramLabel = "URL", description = "Sends alerts to this Alertmanager.")
     private Optional<String> alertmanager = Optional.empty();
@@ -148,13 +156,17 @@ public final class InitCommand implements Callable<Integer> {
             askForMissingValues(targets);
         }
         List<NodeName> nodeNames = nodes.stream().map(NodeName::parse).toList();
+        OnTooFewReplicas choice = onTooFewReplicas
+                .or(() -> Terminals.console().map(InitCommand::askAboutTooFewReplicas))
+                .orElse(OnTooFewReplicas.BLOCK);
         new NewInstallation(
                         nodeNames,
                         names,
                         admin,
                         mysqlUser,
                         readSecret("--mysql-password-file", mysqlPasswordFile),
-                        targets)
+                        targets,
+                        choice)
                 .write(folder, Instant.now());
 
         nodeNames.forEach(node -> out.println("Wrote " + folder.node(node.host())));
@@ -162,6 +174,9 @@ public final class InitCommand implements Callable<Integer> {
         out.println("Keep " + setup + " private and backed up: it holds every secret, and the authority's key.");
         if (targets.isEmpty()) {
             out.println("No alert receiver is configured.");
+        }
+        if (choice == OnTooFewReplicas.BLOCK) {
+            out.println("While a cluster has no working replica, its commits wait (DurabilityOnTooFewReplicas).");
         }
         if (nodeNames.size() == 1) {
             out.println("With one node, no failover is possible while that node is down.");
@@ -193,6 +208,27 @@ public final class InitCommand implements Callable<Integer> {
                 case "slack" -> targets.add(new AlertTarget(ReceiverType.SLACK, askSecret(console, "Webhook URL")));
                 case "pagerduty" ->
                     targets.add(new AlertTarget(ReceiverType.PAGERDUTY, askSecret(console, "Integration key")));
+                default -> console.printf("Please type one of these words.%n");
+            }
+        }
+    }
+
+    private static OnTooFewReplicas askAboutTooFewReplicas(Console console) {
+        console.printf("""
+                A commit succeeds once a replica has it. What should happen while no replica is left, as after the
+                failover of a cluster with two servers?
+                  block     Commits wait, so none can be lost. The application cannot write.
+                  continue  Commits succeed. They are lost if the primary's disk fails before a replica is back.
+                """);
+        while (true) {
+            String line = console.readLine("block or continue [block]: ");
+            switch (line == null ? "" : line.strip()) {
+                case "", "block" -> {
+                    return OnTooFewReplicas.BLOCK;
+                }
+                case "continue" -> {
+                    return OnTooFewReplicas.CONTINUE;
+                }
                 default -> console.printf("Please type one of these words.%n");
             }
         }

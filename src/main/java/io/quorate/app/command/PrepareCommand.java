@@ -273,9 +273,7 @@ public final class PrepareCommand implements Callable<Integer> {
                 case CORE, DRILLS, RESTARTS, PASSWORDS -> true;
                 case EVENTS -> config.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS);
                 case DURABILITY -> !config.get(DurabilityKeys.DURABILITY).equals("unmanaged");
-                case WRITE_PROBE ->
-                    config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0
-                            || config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE);
+                case WRITE_PROBE -> config.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0;
                 case RELAX_SYNCING -> config.get(RecoveryKeys.RELAX_SYNCING_DURING_CATCH_UP);
                 case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
                 case CLONE ->

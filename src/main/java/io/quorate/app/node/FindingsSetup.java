@@ -8,6 +8,7 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.control.act.operations.plan.OperationPolicy;
+import io.quorate.control.diagnose.policy.ConfiguredPolicy;
 import io.quorate.health.findings.FindingSettings;
 import io.quorate.health.findings.LiveFindings;
 import io.quorate.service.port.Ports;
@@ -45,11 +46,12 @@ final class FindingsSetup {
 
     private static FindingSettings settings(Configuration configuration) {
         var ignoredHosts = configuration.patterns(ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS);
+        var policies = new ConfiguredPolicy(configuration, configuration.explicitKeyNames(), "");
         return new FindingSettings(
                 OperationPolicy.thresholds(configuration),
                 key -> ignoredHosts.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString())),
                 configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER),
-                configuration.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0,
+                settings -> policies.forCluster(settings).hasWriteProbe(),
                 hookSet -> configuration.hasHooks(HookPoint.COPY, hookSet));
     }
 }

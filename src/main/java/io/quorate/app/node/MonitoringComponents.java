@@ -171,6 +171,7 @@ public final class MonitoringComponents {
                 context.getSystem(),
                 log,
                 readModel,
+                policies,
                 gateways,
                 supervisors,
                 executor("quorate.operation-io"),
@@ -331,7 +332,7 @@ public final class MonitoringComponents {
                                     .get(ClassificationKeys.REPLICATION_LAG_QUERY)
                                     .isEmpty(),
                             IsolationFencing.of(
-                                    policy.values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY),
+                                    policy.fencesIsolatedPrimary(cluster.name(), cluster.alias()),
                                     RaftSettingsMapper.isRaftMode(liveConfiguration.current())),
                             new RewindForecast.Inputs(
                                     surveys.of(cluster.topology()),

@@ -35,6 +35,9 @@ public final class IsolationSchedule {
                     services,
                     dataCenter,
                     () -> readModel.lookupView().clusters().stream()
+                            .filter(cluster -> services.policies()
+                                    .of(cluster.name())
+                                    .fencesIsolatedPrimary(cluster.name(), cluster.alias()))
                             .map(ClusterView::topology)
                             .toList(),
                     () -> Optional.of(member.nodeCluster().status())

@@ -3,7 +3,6 @@ package io.quorate.app.schedule;
 import akka.actor.typed.ActorSystem;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
-import io.quorate.app.settings.ProbeSettingsMapper;
 import io.quorate.base.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
@@ -12,6 +11,7 @@ import io.quorate.config.keys.TopologyKeys;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.control.diagnose.analysis.WriteTarget;
+import io.quorate.control.diagnose.policy.Policies;
 import io.quorate.control.diagnose.supervision.Supervisors;
 import io.quorate.control.observe.probing.WriteProber;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -31,6 +31,7 @@ public final class WriteProbeSchedule {
 
     private final ReplicatedLog log;
     private final ReadModel readModel;
+    private final Policies policies;
     private final InstantSource clock;
     private final Function<WriteProbeSettings, WriteProber> proberFactory;
     private Optional<WriteProbeSettings> settings = Optional.empty();
@@ -39,21 +40,26 @@ public final class WriteProbeSchedule {
 
     private record WriteProbeSettings(WriteProbeTable table, int intervalSeconds, Duration timeout) {
         static Optional<WriteProbeSettings> of(Configuration c) {
-            return ProbeSettingsMapper.writeProbeTable(c)
+            // Without a stated interval, each cluster's policy decides whether it is tested.
+            int interval = c.isSetByUser(TopologyKeys.WRITE_PROBE_SECONDS)
+                    ? c.get(TopologyKeys.WRITE_PROBE_SECONDS)
+                    : TopologyKeys.USUAL_WRITE_PROBE_SECONDS;
+            return WriteProbeTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE))
+                    .filter(_ -> interval > 0)
                     .map(table -> new WriteProbeSettings(
-                            table,
-                            c.get(TopologyKeys.WRITE_PROBE_SECONDS),
-                            c.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS)));
+                            table, interval, c.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS)));
         }
     }
 
     private WriteProbeSchedule(
             ReplicatedLog log,
             ReadModel readModel,
+            Policies policies,
             InstantSource clock,
             Function<WriteProbeSettings, WriteProber> proberFactory) {
         this.log = log;
         this.readModel = readModel;
+        this.policies = policies;
         this.clock = clock;
         this.proberFactory = proberFactory;
     }
@@ -64,6 +70,7 @@ public final class WriteProbeSchedule {
             ActorSystem<?> system,
             ReplicatedLog log,
             ReadModel readModel,
+            Policies policies,
             JdbcServerGateways gateways,
             Supervisors supervisors,
             Executor blockingExecutor,
@@ -74,6 +81,7 @@ public final class WriteProbeSchedule {
         WriteProbeSchedule schedule = new WriteProbeSchedule(
                 log,
                 readModel,
+                policies,
                 clock,
                 settings -> new WriteProber(
                         key -> gateways.forWriteProbe(key, settings.table(), settings.timeout()),
@@ -107,6 +115,7 @@ public final class WriteProbeSchedule {
     private Set<InstanceKey> targets() {
         return readModel.view().clusters().stream()
                 .map(ClusterView::topology)
+                .filter(topology -> policies.of(topology.name()).hasWriteProbe())
                 .filter(topology -> Claims.recoveryIn(log.state(), topology).isEmpty())
                 .flatMap(topology -> WriteTarget.of(topology, clock.instant()).stream())
                 .collect(Collectors.toSet());

@@ -1,23 +1,14 @@
 package io.quorate.app.settings;
 
-import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.config.Configuration;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.control.observe.probing.ProbeSettings;
-import java.util.Optional;
 
 /** Maps the configuration to the probe and ping settings. */
 public final class ProbeSettingsMapper {
 
     private ProbeSettingsMapper() {}
-
-    /** Empty if write probes are off. */
-    public static Optional<WriteProbeTable> writeProbeTable(Configuration config) {
-        return config.duration(TopologyKeys.WRITE_PROBE_SECONDS).isZero()
-                ? Optional.empty()
-                : WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE));
-    }
 
     public static ProbeSettings settings(Configuration config) {
         return new ProbeSettings(

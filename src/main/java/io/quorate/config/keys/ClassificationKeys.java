@@ -52,7 +52,9 @@ public final class ClassificationKeys {
     public static final Key<List<String>> OSC_IGNORE_HOSTNAME_FILTERS = AREA.hostPatterns("OSCIgnoreHostnameFilters")
             .requiresRestart()
             .doc("Replicas to omit when an online schema change tool asks which replicas to check for lag.");
-    public static final Key<Boolean> VERIFY_REPLICATION_FILTERS = AREA.flag("VerifyReplicationFilters", false)
+    public static final Key<Boolean> VERIFY_REPLICATION_FILTERS = AREA.flag("VerifyReplicationFilters", true)
+            .derivedDefault(
+                    false, "with `AllowFilteredPromotion`", values -> values.get(RecoveryKeys.ALLOW_FILTERED_PROMOTION))
             .doc("Refuse to attach a replica that has no replication filters to a source that has filters.");
     public static final Key<Boolean> LOWER_REPLICA_VERSION_ALLOWED = AREA.flag("LowerReplicaVersionAllowed", false)
             .from(Origin.PERCONA)

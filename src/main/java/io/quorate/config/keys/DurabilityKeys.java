@@ -1,7 +1,6 @@
 package io.quorate.config.keys;
 
 import io.quorate.model.DurabilityPolicy;
-import io.quorate.model.DurabilityPolicy.ToleratedLoss;
 
 /** Keys for the semi-sync settings that Quorate maintains. */
 public final class DurabilityKeys {
@@ -14,7 +13,8 @@ public final class DurabilityKeys {
             .perCluster("durability")
             .doc("How Quorate [manages semi-sync](durability.md). With `\"unmanaged\"`, the operator sets it up."
                     + " With `\"async\"`, Quorate keeps it off. With `\"lossless\"`, every commit waits for a"
-                    + " replica. With `\"lossless-cross-dc\"`, that replica is in another data center. Any value"
+                    + " replica, and the other defaults turn on all the automation that is provably safe. With"
+                    + " `\"lossless-cross-dc\"`, that replica is in another data center. Any value"
                     + " but `\"unmanaged\"` overrides `EnforceExactSemiSyncReplicas` and"
                     + " `RecoverLockedSemiSyncMaster`.");
 
@@ -31,26 +31,15 @@ public final class DurabilityKeys {
             .doc("What happens when too few replicas of a lossless cluster can acknowledge. With `\"block\"`,"
                     + " commits wait. With `\"continue\"`, Quorate lets commits succeed with fewer"
                     + " acknowledgements, or none. Both raise a critical finding.");
-    public static final Key<Boolean> REFUSE_POSSIBLE_LOSS = AREA.flag("DurabilityRefusePossibleLoss", false)
-            .from(Origin.QUORATE)
-            .perCluster("refusePossibleLoss")
-            .doc("Refuse the failover of a lossless cluster whose commits did not wait for a replica, unless the"
-                    + " primary's last commit can be read. An operator can still name the successor.");
-    public static final Key<Boolean> REOPEN_PRIMARY = AREA.flag("DurabilityReopenPrimary", false)
-            .from(Origin.QUORATE)
-            .perCluster("reopenPrimary")
-            .doc("Make the primary of a lossless cluster writable again if it restarts read-only with all its"
-                    + " transactions. Unlike `RecoverNonWriteableMaster`, this leaves a primary read-only that an"
-                    + " operator has set so.");
 
-    public static final Key<Boolean> PREFER_REMOTE = AREA.flag("DurabilityPreferRemote", false)
+    public static final Key<Boolean> PREFER_REMOTE = AREA.flag("DurabilityPreferRemote", true)
             .from(Origin.QUORATE)
             .perCluster("preferRemote")
             .doc("Make the commits of a lossless cluster wait for a replica in another data center, as long as a sound"
                     + " one is known. The loss of the primary's data center then needs no operator. Each commit takes"
                     + " one round trip to that replica.");
 
-    public static final Key<Integer> FAILOVERS_PER_HOUR = AREA.nonNegativeInteger("DurabilityFailoversPerHour", 0)
+    public static final Key<Integer> FAILOVERS_PER_HOUR = AREA.nonNegativeInteger("DurabilityFailoversPerHour", 3)
             .from(Origin.QUORATE)
             .perCluster("failoversPerHour")
             .doc("End the block period of a failover once the cluster is whole and lossless again, unless the cluster"
@@ -58,26 +47,17 @@ public final class DurabilityKeys {
 
     private DurabilityKeys() {}
 
+    public static boolean isLossless(Values values) {
+        return DurabilityPolicy.Mode.of(values.get(DURABILITY)).isLossless();
+    }
+
     public static DurabilityPolicy policyIn(Values values) {
         DurabilityPolicy.Mode mode = DurabilityPolicy.Mode.of(values.get(DURABILITY));
         return new DurabilityPolicy(
                 mode,
                 values.get(ACKNOWLEDGEMENTS),
                 values.get(ON_TOO_FEW_REPLICAS).equalsIgnoreCase("block"),
-                toleratedLoss(values),
-                mode.isLossless() && values.get(REOPEN_PRIMARY),
                 mode.isLossless() && values.get(PREFER_REMOTE),
                 mode.isLossless() ? values.get(FAILOVERS_PER_HOUR) : 0);
-    }
-
-    /** A default value is not the user's consent to a loss. */
-    private static ToleratedLoss toleratedLoss(Values values) {
-        if (values.get(REFUSE_POSSIBLE_LOSS)) {
-            return ToleratedLoss.NONE;
-        }
-        Key<Boolean> refuseKnownLoss = RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS;
-        return values.isSetByUser(refuseKnownLoss) && !values.get(refuseKnownLoss)
-                ? ToleratedLoss.KNOWN
-                : ToleratedLoss.POSSIBLE;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.config.keys;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
  * @param name as spelled in the file; unique when compared case-sensitively
  * @param type the kind of value
  * @param defaultValue the value if no file sets the key, of the Java type named by {@link KeyType}
+ * @param derivedDefault replaces {@code defaultValue} if the default depends on other keys
  * @param policyName the name under which a cluster's policy overrides the key; empty if no policy can override it
  * @param origin the program that introduced the key
  * @param status whether Quorate implements the key
@@ -26,6 +28,7 @@ public record Key<T>(
         String name,
         KeyType type,
         T defaultValue,
+        Optional<DerivedDefault<T>> derivedDefault,
         Optional<String> policyName,
         Origin origin,
         Status status,
@@ -39,6 +42,20 @@ public record Key<T>(
 
     public Key {
         allowedWords = List.copyOf(allowedWords);
+    }
+
+    /**
+     * The default where a condition on other keys holds.
+     *
+     * @param condition completes the value in the manual, as in "3 if lossless"
+     */
+    public record DerivedDefault<T>(T value, String condition, Predicate<Values> applies) {}
+
+    /** The value that this key has beside the given values, unless the user states one. */
+    public T defaultIn(Values values) {
+        return derivedDefault.isPresent() && derivedDefault.get().applies().test(values)
+                ? derivedDefault.get().value()
+                : defaultValue;
     }
 
     /** Whether the value must never be shown. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Declares a key. {@link #doc} completes the key and adds it to its {@link Area}. */
 final class KeyBuilder<T> {
@@ -21,6 +22,7 @@ final class KeyBuilder<T> {
     private final KeyType type;
     private final T defaultValue;
     private final Consumer<Key<?>> addToArea;
+    private Optional<Key.DerivedDefault<T>> derivedDefault = Optional.empty();
     private Optional<String> policyName = Optional.empty();
     private Origin origin = Origin.OPENARK;
     private Status status = new Status.Implemented();
@@ -41,6 +43,17 @@ final class KeyBuilder<T> {
 
     KeyBuilder<T> from(Origin program) {
         origin = program;
+        return this;
+    }
+
+    /** Sets the default for a lossless cluster. */
+    KeyBuilder<T> ifLossless(T value) {
+        return derivedDefault(value, "if lossless", DurabilityKeys::isLossless);
+    }
+
+    /** See {@link Key.DerivedDefault}. */
+    KeyBuilder<T> derivedDefault(T value, String condition, Predicate<Values> applies) {
+        derivedDefault = Optional.of(new Key.DerivedDefault<>(value, condition, applies));
         return this;
     }
 
@@ -113,6 +126,7 @@ final class KeyBuilder<T> {
                 name,
                 type,
                 defaultValue,
+                derivedDefault,
                 policyName,
                 origin,
                 status,

@@ -74,12 +74,15 @@ public final class RecoveryKeys {
             .doc("Treat a read-only primary as a failure and make it writable.");
     public static final Key<Boolean> REPLACE_PRIMARY_THAT_CANNOT_WRITE = AREA.flag(
                     "ReplacePrimaryThatCannotWrite", false)
+            .derivedDefault(
+                    true,
+                    "if lossless",
+                    values -> DurabilityKeys.isLossless(values) && !TopologyKeys.isWriteProbeStatedOff(values))
             .from(Origin.QUORATE)
             .perCluster("replaceUnwritablePrimary")
-            .doc(
-                    "Fail over a primary that is reachable but commits nothing, once the write probe (`WriteProbeSeconds`) has"
-                            + " proved that its disk is full or, in a lossless cluster, has stalled for 30 seconds. A lock and a slow commit"
-                            + " are only reported.");
+            .doc("Fail over a primary that is reachable but commits nothing, once the write probe has"
+                    + " proved that its disk is full or, in a lossless cluster, has stalled for 30 seconds. A lock and a slow commit"
+                    + " are only reported.");
     public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.nonNegativeInteger(
                     "ReplacePrimaryRefusingClientsSeconds", 0)
             .from(Origin.QUORATE)
@@ -93,11 +96,16 @@ public final class RecoveryKeys {
             .doc("Restart a replica's I/O thread if the thread is running but receives none of the source's"
                     + " new events (see `StuckReplicaSeconds`). If false, the problem is only reported.");
     public static final Key<Boolean> FENCE_ISOLATED_PRIMARY = AREA.flag("FenceIsolatedPrimary", false)
+            .derivedDefault(
+                    true,
+                    "if possible and not lossless",
+                    values -> canFenceIsolatedPrimary(values) && !DurabilityKeys.isLossless(values))
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
-            .doc("Set a primary read-only when its data center is isolated. The Quorate node in that data center"
-                    + " does this when the node has lost quorum and cannot reach the replicas in other data centers."
-                    + " The leader delays the failover to give that node time to act. Requires `DataCenter`.");
+            .doc(
+                    "Set a primary read-only when its data center is isolated. The Quorate node in that data center"
+                            + " does this when the node has lost quorum and cannot reach the replicas in other data centers."
+                            + " The leader delays the failover to give that node time to act. Requires Raft, `DataCenter` and known data centers of the servers. By default, it applies only to clusters with automatic failover.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
@@ -130,14 +138,14 @@ public final class RecoveryKeys {
             .doc("Wait until the best candidate has applied its relay logs. Cannot be combined with"
                     + " `FailMasterPromotionIfSQLThreadNotUpToDate`.");
     public static final Key<Boolean> FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS = AREA.flag(
-                    "FailMasterPromotionOnKnownLoss", false)
+                    "FailMasterPromotionOnKnownLoss", true)
             .from(Origin.QUORATE)
             .perCluster("refuseKnownLoss")
-            .doc("Abort a failover that is known to lose a transaction. A transaction is lost if no replica"
-                    + " received it, or if it cannot be copied from the replicas that have it. If false, the"
-                    + " failover continues and reports the loss. A lossless cluster refuses the loss unless you set"
-                    + " this to false yourself. A loss that [breaks the semi-sync"
-                    + " guarantee](recovery/successor.md) aborts the failover regardless of this key.");
+            .doc(
+                    "Refuse a failover that is [known to lose commits](recovery/failover.md#lost-transactions). By default,"
+                            + " an operator can accept the loss by naming the successor, and an asynchronous cluster may lose the"
+                            + " commits that a crash catches in flight. A stated true refuses both. With false, a cluster that is not"
+                            + " lossless fails over and reports the loss.");
     public static final Key<Boolean> PREVENT_LAST_RESORT_PROMOTION = AREA.flag("PreventLastResortPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("preventLastResort")
@@ -159,14 +167,14 @@ public final class RecoveryKeys {
             .doc("Detach the promoted server from the old primary when"
                     + " `ApplyMySQLPromotionAfterMasterFailover` is off.");
     public static final Key<Integer> AWAIT_FAILED_PRIMARY_HOURS = AREA.nonNegativeInteger("AwaitFailedPrimaryHours", 24)
+            .atLeast(1)
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("`AutomaticRejoin` applies only if the old primary returns within this many hours of the"
-                    + " failover. Fencing (keeping the old primary read-only) continues beyond this time. The"
-                    + " value 0 is special: Quorate then sets the old primary read-only just once, and only if that"
-                    + " server returns within a minute of the failover.");
+                    + " failover. Fencing (keeping the old primary read-only) continues beyond this time.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.choice(
                     "AutomaticRejoin", "never", "never", "attach", "rebuild", "rewind")
+            .ifLossless("rewind")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc(
@@ -227,11 +235,13 @@ public final class RecoveryKeys {
             .doc("In a takeover or failover, move the enabled scheduled events from the old primary to the"
                     + " new primary. When the old primary rejoins as a replica, disable the events on that server.");
     public static final Key<Boolean> DISCONNECT_BLOCKING_CLIENTS = AREA.flag("DisconnectBlockingClients", false)
+            .ifLossless(true)
             .from(Origin.QUORATE)
             .perCluster("disconnectBlockers")
             .doc("If a failover has waited 10 s for a client's lock on a replica, and no other replica can be promoted"
                     + " instead, disconnect that replica's clients. This also ends a backup that holds the lock.");
     public static final Key<Boolean> RELAX_SYNCING_DURING_CATCH_UP = AREA.flag("RelaxSyncingDuringCatchUp", false)
+            .ifLossless(true)
             .from(Origin.QUORATE)
             .perCluster("relaxSyncing")
             .doc("Let a successor apply a long backlog without syncing each commit, while another replica holds the"
@@ -242,6 +252,7 @@ public final class RecoveryKeys {
             .doc("Mark a recovery as failed if a post-failover hook fails; nothing is rolled back."
                     + " Hooks that end in `&` are exempt.");
     public static final Key<String> FAILURE_AGREEMENT = AREA.choice("FailureAgreement", "leader", "leader", "quorum")
+            .derivedDefault("quorum", "with Raft", RecoveryKeys::usesRaft)
             .from(Origin.QUORATE)
             .doc("Which nodes must see the primary as dead: only the `leader`, as in orchestrator, or"
                     + " a `quorum`.");
@@ -256,4 +267,15 @@ public final class RecoveryKeys {
                     + " (see `FailureAgreement`); empty = every type whose recovery replaces a server.");
 
     private RecoveryKeys() {}
+
+    public static boolean canFenceIsolatedPrimary(Values values) {
+        return usesRaft(values)
+                && ClassificationKeys.detectsDataCenters(values)
+                && !values.get(RaftKeys.DATA_CENTER).isEmpty();
+    }
+
+    private static boolean usesRaft(Values values) {
+        return values.get(RaftKeys.RAFT_ENABLED)
+                || values.get(RaftKeys.LOG_MODE).equals("raft");
+    }
 }

@@ -6,6 +6,7 @@ public final class RepairKeys {
     static final Area AREA = new Area("Replication repair");
 
     public static final Key<Boolean> REPAIR_REPLICATION = AREA.flag("RepairReplication", false)
+            .ifLossless(true)
             .from(Origin.QUORATE)
             .perCluster("repairReplication")
             .doc("Restart replication threads that stopped on a connection error or a transient error, repoint"

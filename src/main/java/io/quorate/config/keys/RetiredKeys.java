@@ -8,9 +8,19 @@ final class RetiredKeys {
 
     private static final String DROPPED = "Dropped by orchestrator long ago.";
 
+    private static final String ALWAYS_ON = "A lossless cluster always does that.";
+
     static final Area AREA = new Area("Accepted without effect");
 
     static {
+        AREA.flag("DurabilityRefusePossibleLoss", true)
+                .from(Origin.QUORATE)
+                .noEffect(ALWAYS_ON)
+                .doc("Refuse a failover that may lose commits.");
+        AREA.flag("DurabilityReopenPrimary", true)
+                .from(Origin.QUORATE)
+                .noEffect(ALWAYS_ON)
+                .doc("Make a primary writable that restarts with all its transactions.");
         AREA.flag("DatabaselessMode__experimental", false).noEffect(DROPPED).doc("Run without a database.");
         AREA.flag("BufferBinlogEvents", false).noEffect(DROPPED).doc("Buffer binary log reads.");
         AREA.nonNegativeInteger("BinlogFileHistoryDays", 1).noEffect(DROPPED).doc("Retention of binary log history.");

@@ -62,7 +62,7 @@ public final class TopologyKeys {
             .requiresRestart()
             .doc("Port used when a server address has no port.");
     public static final Key<Boolean> USE_SUPER_READ_ONLY =
-            AREA.flag("UseSuperReadOnly", false).doc("Set and clear `super_read_only` together with `read_only`.");
+            AREA.flag("UseSuperReadOnly", true).doc("Set and clear `super_read_only` together with `read_only`.");
     public static final Key<String> REPLICATION_CREDENTIALS_QUERY = AREA.text("ReplicationCredentialsQuery")
             .doc("Query that returns the replication user and password. Optional further columns give the"
                     + " paths of the CA, certificate and key files on the queried server.");
@@ -104,10 +104,16 @@ public final class TopologyKeys {
                     + " Quorate lengthens the ping interval, up to 2 seconds. Even with a longer interval,"
                     + " Quorate pings a server immediately if that server closes the connection. See"
                     + " [pings](probe-scheduling.md#pings).");
+    public static final int USUAL_WRITE_PROBE_SECONDS = 2;
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
+            .derivedDefault(
+                    USUAL_WRITE_PROBE_SECONDS,
+                    "if lossless, or with `ReplacePrimaryThatCannotWrite`",
+                    values -> DurabilityKeys.isLossless(values)
+                            || values.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE))
             .from(Origin.QUORATE)
             .doc("Interval at which the leader checks that commits succeed, with an unlogged write on each writable"
-                    + " primary that has replicas; 0 = off. `ReplacePrimaryThatCannotWrite` needs this write probe.");
+                    + " primary that has replicas; 0 = off.");
     public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "WriteProbeTimeoutSeconds", 5)
             .between(1, 3600)
@@ -137,4 +143,8 @@ public final class TopologyKeys {
             .doc("TLS mode for PostgreSQL servers.");
 
     private TopologyKeys() {}
+
+    static boolean isWriteProbeStatedOff(Values values) {
+        return values.isSetByUser(WRITE_PROBE_SECONDS) && values.get(WRITE_PROBE_SECONDS) == 0;
+    }
 }

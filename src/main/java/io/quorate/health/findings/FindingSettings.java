@@ -2,6 +2,7 @@ package io.quorate.health.findings;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -9,16 +10,16 @@ import java.util.function.Predicate;
  *
  * @param isExcludedFromProblems whether {@code ProblemIgnoreHostnameFilters} matches a server
  * @param topologyUser {@code MySQLTopologyUser}, for the suggested {@code GRANT} statement
- * @param hasWriteProbe whether {@code WriteProbeSeconds} is set
+ * @param hasWriteProbe whether a cluster with these policy settings has the write probe
  * @param hasCopyHooks whether a cluster with this hook set has {@code CopyProcesses}
  */
 public record FindingSettings(
         Thresholds thresholds,
         Predicate<InstanceKey> isExcludedFromProblems,
         String topologyUser,
-        boolean hasWriteProbe,
+        Predicate<Map<String, String>> hasWriteProbe,
         Predicate<String> hasCopyHooks) {
 
-    public static final FindingSettings DEFAULTS = new FindingSettings(
-            Thresholds.DEFAULTS, key -> false, "quorate", /* hasWriteProbe= */ false, hookSet -> false);
+    public static final FindingSettings DEFAULTS =
+            new FindingSettings(Thresholds.DEFAULTS, key -> false, "quorate", settings -> false, hookSet -> false);
 }

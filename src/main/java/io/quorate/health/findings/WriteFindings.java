@@ -35,7 +35,7 @@ final class WriteFindings {
                 .isPresent()) {
             return Optional.empty();
         }
-        boolean isTested = facts.settings().hasWriteProbe()
+        boolean isTested = facts.settings().hasWriteProbe().test(facts.cluster().settings())
                 && WriteTarget.of(facts.topology(), facts.now()).isPresent()
                 && obstacle(facts, primary).isEmpty();
         return server.impairments()
@@ -63,7 +63,7 @@ final class WriteFindings {
     }
 
     private static Optional<DraftFinding> unavailableProbe(ClusterFacts facts, Member primary, Instance server) {
-        if (facts.settings().hasWriteProbe()) {
+        if (facts.settings().hasWriteProbe().test(facts.cluster().settings())) {
             return obstacle(facts, primary)
                     .map(error -> facts.finding(
                             FindingCode.WRITE_PROBE_UNAVAILABLE,
@@ -76,14 +76,16 @@ final class WriteFindings {
                 && server.group().isEmpty()
                 && facts.forecasts().replacesPrimaryThatCannotWrite();
         return needsProbe
-                ? Optional.of(facts.finding(
-                        FindingCode.WRITE_PROBE_UNAVAILABLE,
-                        primary,
-                        "ReplacePrimaryThatCannotWrite cannot replace " + primary.key()
-                                + ", because the write probe is off",
-                        Actions.instruction(
-                                Kind.NONE,
-                                PREPARE + ", set WriteProbeSeconds to 2 on every node, and reload the nodes.")))
+                ? Optional.of(
+                        facts.finding(
+                                FindingCode.WRITE_PROBE_UNAVAILABLE,
+                                primary,
+                                "ReplacePrimaryThatCannotWrite cannot replace " + primary.key()
+                                        + ", because the write probe is off",
+                                Actions.instruction(
+                                        Kind.NONE,
+                                        PREPARE
+                                                + ", remove WriteProbeSeconds from every node's configuration, and reload the nodes.")))
                 : Optional.empty();
     }
 

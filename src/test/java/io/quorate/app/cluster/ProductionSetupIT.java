@@ -156,7 +156,7 @@ class ProductionSetupIT {
         String original = Files.readString(file);
         String reload = "ssh root@node3.example.com systemctl reload quorate";
 
-        Files.writeString(file, original.replace("\"RepairReplication\": true", "\"RepairReplication\": false"));
+        Files.writeString(file, original.replace("\"Durability\":", "\"RepairReplication\": false, \"Durability\":"));
         page.run(reload, 0);
         Files.writeString(file, "{");
         page.run(reload, 1);

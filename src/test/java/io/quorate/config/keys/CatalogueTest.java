@@ -19,8 +19,17 @@ import org.junit.jupiter.api.Test;
 class CatalogueTest {
 
     /** Defaults that deliberately differ from orchestrator's; docs/reference/configuration.md gives the reasons. */
-    private static final Map<String, Object> CHANGED_DEFAULTS =
-            Map.of("MasterFailoverLostInstancesDowntimeMinutes", 525_600, "AuditToBackendDB", true);
+    private static final Map<String, Object> CHANGED_DEFAULTS = Map.of(
+            "MasterFailoverLostInstancesDowntimeMinutes",
+            525_600,
+            "AuditToBackendDB",
+            true,
+            "ListenAddress",
+            "127.0.0.1:3000",
+            "UseSuperReadOnly",
+            true,
+            "VerifyReplicationFilters",
+            true);
 
     private record InheritedKeyRow(String name, String type, String defaultJson, String origin) {}
 
@@ -78,7 +87,7 @@ class CatalogueTest {
     @Test
     void hasQuoratesOwnKeys() {
         assertThat(Catalogue.keys())
-                .filteredOn(key -> key.origin() == Origin.QUORATE)
+                .filteredOn(key -> key.origin() == Origin.QUORATE && key.isImplemented())
                 .extracting(key -> key.name() + "=" + key.defaultValue())
                 .containsExactlyInAnyOrder(
                         "WriteProbeSeconds=0",
@@ -185,17 +194,15 @@ class CatalogueTest {
                         "Durability=unmanaged",
                         "DurabilityAcknowledgements=1",
                         "DurabilityOnTooFewReplicas=block",
-                        "DurabilityRefusePossibleLoss=false",
-                        "DurabilityReopenPrimary=false",
-                        "DurabilityPreferRemote=false",
-                        "DurabilityFailoversPerHour=0",
+                        "DurabilityPreferRemote=true",
+                        "DurabilityFailoversPerHour=3",
                         "DisconnectBlockingClients=false",
                         "RelaxSyncingDuringCatchUp=false",
                         "RepairReplication=false",
                         "RepairGraceSeconds=30",
                         "DrillSchedule=off",
                         "DrillTable=quorate.drill",
-                        "FailMasterPromotionOnKnownLoss=false",
+                        "FailMasterPromotionOnKnownLoss=true",
                         "PreventLastResortPromotion=false",
                         "AllowFilteredPromotion=false",
                         "FencingProcesses=[]",

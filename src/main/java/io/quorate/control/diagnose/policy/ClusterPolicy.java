@@ -1,5 +1,7 @@
 package io.quorate.control.diagnose.policy;
 
+import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.config.keys.Values;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.analysis.AnalysisSettings;
@@ -19,9 +21,20 @@ public record ClusterPolicy(
     public static final ClusterPolicy DEFAULT =
             new ClusterPolicy(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, "", "", Values.DEFAULTS);
 
+    public boolean hasWriteProbe() {
+        return values.get(TopologyKeys.WRITE_PROBE_SECONDS) > 0;
+    }
+
     /** Whether a dead primary is replaced automatically. */
     public boolean recoversPrimary(String clusterName, String clusterAlias) {
         return recovery.scope().primaryFilter().matches(clusterName, clusterAlias);
+    }
+
+    /** Without automatic failover, nothing replaces an isolated primary, so it is fenced only on request. */
+    public boolean fencesIsolatedPrimary(String clusterName, String clusterAlias) {
+        return values.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                && (values.isSetByUser(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                        || recoversPrimary(clusterName, clusterAlias));
     }
 
     /** Whether the replicas of a dead intermediate source are moved automatically. */

@@ -5,6 +5,7 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.RetiredWords;
+import io.quorate.config.keys.TopologyKeys;
 import io.quorate.config.keys.Values;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.analysis.AnalysisSettings;
@@ -113,7 +114,12 @@ public final class ConfiguredPolicy {
         @Override
         @SuppressWarnings("unchecked") // Setting.parse returns values of each key's type
         public <T> T get(Key<T> key) {
-            return (T) overriddenValues.getOrDefault(key.name(), base.get(key));
+            T value = (T) overriddenValues.get(key.name());
+            if (value != null) {
+                return value;
+            }
+            // The overrides can change a derived default.
+            return key.derivedDefault().isPresent() && !isSetByUser(key) ? key.defaultIn(this) : base.get(key);
         }
 
         @Override
@@ -159,6 +165,12 @@ public final class ConfiguredPolicy {
         }
         boolean limitsLag =
                 key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) && Integer.parseInt(value) > 0;
+        if (key.equals(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE)
+                && Boolean.parseBoolean(value)
+                && forCluster(Map.of(label, value)).values().get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
+            return Optional.of(messagePrefix + ", but WriteProbeSeconds is 0 in the configuration of this node. Without"
+                    + " the write probe, nothing can prove that a primary cannot write");
+        }
         return limitsLag && values.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()
                 ? Optional.of(
                         messagePrefix + ", but ReplicationLagQuery is empty in the configuration of this node. Without"

@@ -55,8 +55,7 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
             shortfall().filter(verdict -> mayDegrade()).ifPresent(verdict -> {
                 risks.add(Risk.FEWER_ACKNOWLEDGEMENTS);
                 // Without any acknowledgement, a failover cannot rule out a loss.
-                if (verdict.availableCount() == 0
-                        && durability().toleratedLoss() == DurabilityPolicy.ToleratedLoss.NONE) {
+                if (verdict.availableCount() == 0 && durability().isLossless()) {
                     risks.add(Risk.NO_FAILOVER);
                 }
             });

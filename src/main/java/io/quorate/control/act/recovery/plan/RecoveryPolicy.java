@@ -104,7 +104,7 @@ public record RecoveryPolicy(
                 values.optionalDuration(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES),
                 relayLogPolicy(values),
                 values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS),
-                values.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS),
+                KnownLossPolicy.of(values),
                 new LastResort(
                         values.get(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION),
                         values.get(RecoveryKeys.ALLOW_FILTERED_PROMOTION)),
@@ -217,8 +217,7 @@ public record RecoveryPolicy(
      *     is not promoted; empty for no limit
      * @param relayLogPolicy what to do about unapplied relay logs
      * @param ignoredHosts {@code PromotionIgnoreHostnameFilters}, searched for in {@code host:port}
-     * @param refusesKnownLoss whether to refuse a failover if a replica has transactions that cannot be copied to the
-     *     successor, because that replica has no binary log, is delayed or runs a later version
+     * @param knownLoss {@code FailMasterPromotionOnKnownLoss}
      * @param lastResort which otherwise unsuitable replicas may be promoted if there is no better candidate
      * @param overrides maps each configuration key that the cluster's policy overrides to the name of the overriding
      *     setting
@@ -229,16 +228,28 @@ public record RecoveryPolicy(
             Optional<Duration> lagLimit,
             RelayLogPolicy relayLogPolicy,
             List<UserPattern> ignoredHosts,
-            boolean refusesKnownLoss,
+            KnownLossPolicy knownLoss,
             LastResort lastResort,
             Map<String, String> overrides) {
 
         public static final Constraints NONE = new Constraints(
-                false, false, Optional.empty(), RelayLogPolicy.WAIT, List.of(), false, LastResort.DEFAULT, Map.of());
+                false,
+                false,
+                Optional.empty(),
+                RelayLogPolicy.WAIT,
+                List.of(),
+                KnownLossPolicy.ASK,
+                LastResort.DEFAULT,
+                Map.of());
 
         public Constraints {
             ignoredHosts = List.copyOf(ignoredHosts);
             overrides = Map.copyOf(overrides);
+        }
+
+        /** Whether not even an operator can accept a known loss. */
+        public boolean refusesKnownLoss() {
+            return knownLoss == KnownLossPolicy.REFUSE;
         }
 
         public Constraints withSameDataCenter(boolean isEnabled) {
@@ -248,7 +259,7 @@ public record RecoveryPolicy(
                     lagLimit,
                     relayLogPolicy,
                     ignoredHosts,
-                    refusesKnownLoss,
+                    knownLoss,
                     lastResort,
                     overrides);
         }
@@ -260,7 +271,7 @@ public record RecoveryPolicy(
                     lagLimit,
                     relayLogPolicy,
                     ignoredHosts,
-                    refusesKnownLoss,
+                    knownLoss,
                     lastResort,
                     overrides);
         }
@@ -272,7 +283,7 @@ public record RecoveryPolicy(
                     limit,
                     relayLogPolicy,
                     ignoredHosts,
-                    refusesKnownLoss,
+                    knownLoss,
                     lastResort,
                     overrides);
         }
@@ -284,7 +295,7 @@ public record RecoveryPolicy(
                     lagLimit,
                     newRelayLogPolicy,
                     ignoredHosts,
-                    refusesKnownLoss,
+                    knownLoss,
                     lastResort,
                     overrides);
         }
@@ -296,7 +307,7 @@ public record RecoveryPolicy(
                     lagLimit,
                     relayLogPolicy,
                     ignoredHosts,
-                    refusesKnownLoss,
+                    knownLoss,
                     newLastResort,
                     overrides);
         }
@@ -312,6 +323,24 @@ public record RecoveryPolicy(
         /** As {@link #describeSetting}, but without the words "of the cluster's policy". */
         public String settingName(Key<?> key) {
             return overrides.getOrDefault(key.name(), key.name());
+        }
+    }
+
+    /** What to do if the successor would lack transactions that Quorate has seen. */
+    public enum KnownLossPolicy {
+        /** Promote no replica. */
+        REFUSE,
+        /** Wait for an operator, unless no client saw the transactions commit or a crash caught them in flight. */
+        ASK,
+        /** Promote and report the loss, unless it breaks a semi-sync guarantee. */
+        ACCEPT;
+
+        static KnownLossPolicy of(Values values) {
+            Key<Boolean> key = RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS;
+            if (!values.get(key)) {
+                return ACCEPT;
+            }
+            return values.isSetByUser(key) ? REFUSE : ASK;
         }
     }
 

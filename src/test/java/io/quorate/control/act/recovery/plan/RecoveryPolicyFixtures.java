@@ -94,7 +94,7 @@ public final class RecoveryPolicyFixtures {
                 base.lagLimit(),
                 base.relayLogPolicy(),
                 patterns,
-                base.refusesKnownLoss(),
+                base.knownLoss(),
                 base.lastResort(),
                 base.overrides());
     }
@@ -107,9 +107,14 @@ public final class RecoveryPolicyFixtures {
                 base.lagLimit(),
                 base.relayLogPolicy(),
                 base.ignoredHosts(),
-                isEnabled,
+                isEnabled ? RecoveryPolicy.KnownLossPolicy.REFUSE : RecoveryPolicy.KnownLossPolicy.ACCEPT,
                 base.lastResort(),
                 base.overrides());
+    }
+
+    /** With a stated {@code FailMasterPromotionOnKnownLoss=false}. */
+    public static RecoveryPolicy acceptingLoss(RecoveryPolicy base) {
+        return base.with(withRefuseKnownDataLoss(base.constraints(), false));
     }
 
     public static RecoveryPolicy.LostServers withRejoinMode(

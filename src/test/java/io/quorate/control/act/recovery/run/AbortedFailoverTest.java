@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.run.Incident.result;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -167,6 +168,7 @@ class AbortedFailoverTest {
 
     @Test
     void anotherReplicaIsPromotedIfAResumedPromotionGetsNoReply() {
+        incident.policy = acceptingLoss(incident.policy);
         interruptAfterReplicationReset();
         server("db2").beforeCall("setReadOnly", server("db2")::makeUnreachable);
 
@@ -178,6 +180,7 @@ class AbortedFailoverTest {
 
     @Test
     void anotherReplicaIsPromotedIfAResumedPromotionIsRejected() {
+        incident.policy = acceptingLoss(incident.policy);
         interruptAfterReplicationReset();
         server("db2").failOn("setReadOnly", ProbeFailure.Kind.ACCESS_DENIED);
 

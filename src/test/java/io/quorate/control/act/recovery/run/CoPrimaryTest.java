@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class CoPrimaryTest {
 
     private static final String TOPOLOGY = """
-            db1 co-primary=db2 refused
+            db1 co-primary=db2 refused gtid=1-905
             + db2 io-error read-only gtid=1-900
             + db3 io-error gtid=1-905
             """;
@@ -93,7 +93,7 @@ class CoPrimaryTest {
     @Test
     void aCoPrimaryThatAlreadyReplacedItsPeerIsReplacedByAReplica() {
         String topologyText = """
-                db1 co-primary=db2 refused
+                db1 co-primary=db2 refused gtid=1-905
                 + db2 refused writable
                 + db3 io-error gtid=1-900
                 + db4 io-error gtid=1-905

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.control.act.recovery.run.Incident.result;
@@ -42,6 +43,7 @@ class FailoverSafetyTest {
     void reportsFailureAndKeepsTheRelayLogsIfTransactionsCannotBeCopiedFromAReplica(String replicaAttributes) {
         Incident incident =
                 incident("db1 primary refused\n+ db2 io-error " + replicaAttributes + "\n+ db3 io-error gtid=1-970");
+        incident.policy = acceptingLoss(incident.policy);
         incident.servers.server("db2").pauseApplier();
 
         RecoveryRecord.Result result = result(incident.recover());

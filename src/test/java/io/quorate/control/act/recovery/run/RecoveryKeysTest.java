@@ -39,7 +39,7 @@ class RecoveryKeysTest {
     private static Incident withLostReplica(
             boolean detachesLostReplicas, Duration downtime, Optional<Duration> postponeLagThreshold) {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-905
                 + db3 io-error gtid=1-900
                 """);
@@ -52,7 +52,7 @@ class RecoveryKeysTest {
 
     private static Incident withRelayLogBacklog(RelayLogPolicy relayLogPolicy) {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error sql-stopped gtid=1-850 retrieved=851-905
                 """);
         incident.policy = incident.policy.with(Constraints.NONE.withRelayLogPolicy(relayLogPolicy));
@@ -87,7 +87,7 @@ class RecoveryKeysTest {
     @Test
     void aSlowReplicaIsNotLostIfUnappliedRelayLogsAreForbidden() {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-850 retrieved=851-905
                 + db3 io-error gtid=1-880
                 """);
@@ -102,7 +102,7 @@ class RecoveryKeysTest {
     @Test
     void theLagLimitExcludesLaggingReplicas() {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-905 lag=20m
                 + db3 io-error gtid=1-900 lag=1s
                 """);
@@ -116,7 +116,7 @@ class RecoveryKeysTest {
     @Test
     void promotesWithinTheRegionIfCrossRegionFailoverIsPrevented() {
         Incident incident = incident("""
-                db1 primary refused region=eu
+                db1 primary refused gtid=1-905 region=eu
                 + db2 io-error gtid=1-905 region=us
                 + db3 io-error gtid=1-900 region=eu
                 """);
@@ -167,7 +167,7 @@ class RecoveryKeysTest {
     @Test
     void repointsReplicasLastIfTheirLagExceedsTheThreshold() {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-905
                 + db3 io-error gtid=1-900 lag=30m
                 + db4 io-error gtid=1-900
@@ -184,7 +184,7 @@ class RecoveryKeysTest {
     @Test
     void leavesTheSuccessorReadOnlyIfMySqlPromotionIsDisabled() {
         Incident incident = incident("""
-                db1 primary refused
+                db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-905
                 + db3 io-error gtid=1-900
                 """);

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
@@ -125,6 +126,7 @@ class ResumedFailoverTest {
 
     @Test
     void anotherReplicaIsPromotedIfTheCandidateDiedWithTheLeader() {
+        fixture.policy = acceptingLoss(fixture.policy);
         killLeaderBefore("db2", "setReadOnly");
         fixture.servers.server("db2").makeUnreachable();
         RecoveryRecord.Result result = Incident.result(resume());

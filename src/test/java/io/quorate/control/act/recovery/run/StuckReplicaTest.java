@@ -1,6 +1,7 @@
 package io.quorate.control.act.recovery.run;
 
 import static io.quorate.control.act.recovery.plan.LastResortFixtures.withFilteredReplicasAllowed;
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withIntermediateSourceFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.control.act.recovery.run.Incident.result;
@@ -208,6 +209,7 @@ class StuckReplicaTest {
 
     @Test
     void aHungReplicaIsNotRepointedIfItResumesAheadOfTheNewPrimary() {
+        incident.policy = acceptingLoss(incident.policy);
         server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
         assertThat(result(incident.recover()).successor()).contains(key("db4"));
         server("db2").stopFailing("readStatus");

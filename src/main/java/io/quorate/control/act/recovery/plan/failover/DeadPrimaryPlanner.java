@@ -18,7 +18,6 @@ import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.control.act.recovery.plan.failover.LossJudgement.Positions;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.Member;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
@@ -40,9 +39,9 @@ import java.util.stream.Stream;
  * <p>The main goal is to keep every transaction that a reachable replica has received. The planner first selects the
  * replicas whose promotion loses the fewest transactions, then among them those with the mildest {@link Drawback}, and
  * orders these by {@link CandidateOrder} and {@link PreferredCandidate}. The winner catches up before its promotion
- * ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered, delayed, no binary log) stay there
- * and are reported. The failover is refused instead if those transactions may be acknowledged semi-sync commits, or if
- * the policy forbids a known loss. A lossless cluster also needs an {@link AcknowledgerQuorum}, or must pass the checks
+ * ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered, delayed, no binary log) stay there.
+ * A known loss needs consent, unless it is an {@link InFlightTail} or no client saw it commit.
+ * A lossless cluster also needs an {@link AcknowledgerQuorum}, or must pass the checks
  * for a {@link SuspendedGuarantee}.
  *
  * <p>Replicas are compared by GTIDs or, without GTIDs, by their coordinates in the dead primary's binary log
@@ -88,7 +87,7 @@ public final class DeadPrimaryPlanner {
             return predictedRefusal;
         }
         return refusal.or(() -> refusalForLackOfQuorum(failure.withHiddenReplicasSilenced(), readFailures))
-                .or(() -> refusalForSuspendedGuarantee(failure))
+                .or(() -> refusalForMissingCommits(failure))
                 .or(() -> refusalForRequiredGtids(failure))
                 .<Preparation>map(r -> r)
                 .orElseGet(() -> freezeSteps().freeze(candidateSet));
@@ -114,10 +113,10 @@ public final class DeadPrimaryPlanner {
     }
 
     /** Leaves the replicas running, so that they fetch the missing commits when the primary returns. */
-    private Optional<Refusal> refusalForSuspendedGuarantee(PrimaryFailure failure) {
-        boolean isForeseeable = SuspendedGuarantee.appliesTo(failure, policy)
-                && !failure.failedMember().isLastCheckValid()
-                && (failure.areAllReplicasDisconnected() || !SuspendedGuarantee.tolerates(policy, Certainty.POSSIBLE));
+    private Optional<Refusal> refusalForMissingCommits(PrimaryFailure failure) {
+        boolean isForeseeable = !failure.failedMember().isLastCheckValid()
+                && (SuspendedGuarantee.appliesTo(failure, policy)
+                        || (!policy.durability().isLossless() && failure.areAllReplicasDisconnected()));
         return isForeseeable
                         && preview(failure) instanceof Refusal refusal
                         && refusal.remedy().isPresent()

@@ -31,6 +31,18 @@ public record LastWrites(
                         .map(probeStartedAt -> of(primary, probeStartedAt.plus(lastObservation.latency()))));
     }
 
+    /** From the probe before the last successful one; empty unless this node has made both. */
+    static Optional<LastWrites> beforeLastProbe(Observation lastObservation) {
+        return lastObservation
+                .continuity()
+                .previousPosition()
+                .map(position -> new LastWrites(
+                        position.executed(),
+                        Optional.of(position.binlogEnd()),
+                        position.readAt(),
+                        /* isFinal= */ false));
+    }
+
     private static LastWrites of(Instance primary, Instant readAt) {
         return new LastWrites(
                 primary.gtid().executed(),

@@ -6,14 +6,18 @@ import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.RecoveryPolicy.KnownLossPolicy;
 import io.quorate.control.act.recovery.plan.Refusal;
+import io.quorate.control.diagnose.analysis.StallPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord.Loss;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What promoting the winner of a {@link Selection} would lose, and whether the failover may accept that. Pure. */
@@ -37,7 +41,7 @@ final class LossJudgement {
     private final List<String> descriptions;
     private final boolean hasKnownLoss;
     private final Optional<CommitRisk> risk;
-    private final boolean isRiskTolerated;
+    private final boolean needsConsent;
 
     LossJudgement(
             PrimaryFailure failure,
@@ -80,9 +84,21 @@ final class LossJudgement {
         } else {
             this.risk = Optional.empty();
         }
-        this.isRiskTolerated = doubts.isEmpty()
-                && risk.filter(found -> SuspendedGuarantee.tolerates(policy, found.certainty()))
-                        .isPresent();
+        this.needsConsent = hasKnownLoss
+                && quorum.isEmpty()
+                && policy.constraints().knownLoss() == KnownLossPolicy.ASK
+                && !InFlightTail.explainsLoss(failure, candidateSet, winner, isFinal)
+                && !isProvenUnacknowledged(candidateSet);
+    }
+
+    /** Whether lossless semi-sync made every commit wait for a replica that holds no more than the successor gets. */
+    private boolean isProvenUnacknowledged(CandidateSet candidateSet) {
+        Set<InstanceKey> covered = new HashSet<>();
+        candidateSet.candidates().forEach(replica -> covered.add(replica.key()));
+        selection.replicasAhead(winner).forEach(replica -> covered.remove(replica.key()));
+        RestartedReplicas.of(failure).replicaKeys().forEach(covered::remove);
+        return StallPolicy.needsAcknowledgementFrom(
+                failure.topology(), failure.failed(), replica -> covered.contains(replica.key()));
     }
 
     /** The failed primary's transactions that no replica has received. */
@@ -114,7 +130,7 @@ final class LossJudgement {
         if (failure.designatedSuccessor().isPresent()) {
             return Optional.empty();
         }
-        if (risk.isPresent() && !isRiskTolerated) {
+        if (risk.isPresent()) {
             return Optional.of(new Refusal(
                     List.of(risk.get().description()),
                     verdicts,
@@ -132,6 +148,10 @@ final class LossJudgement {
                             .toList(),
                     verdicts));
         }
+        if (needsConsent) {
+            return refusalForKnownLoss(failure, policy, successor, String.join("; ", descriptions))
+                    .map(refusal -> new Refusal(refusal.reasons(), verdicts, refusal.remedy()));
+        }
         return missingRequired
                 .flatMap(loss -> refusalForKnownLoss(failure, policy, successor, loss))
                 .map(refusal -> new Refusal(refusal.reasons(), verdicts, refusal.remedy()));
@@ -144,8 +164,8 @@ final class LossJudgement {
             return Optional.of(Refusal.of(withForbiddingSetting(loss, policy), List.of()));
         }
         boolean needsOperator = AcknowledgerQuorum.of(failure, policy).isPresent()
-                || (SuspendedGuarantee.appliesTo(failure, policy)
-                        && !SuspendedGuarantee.tolerates(policy, Certainty.KNOWN));
+                || SuspendedGuarantee.appliesTo(failure, policy)
+                || policy.constraints().knownLoss() == KnownLossPolicy.ASK;
         if (!needsOperator || failure.designatedSuccessor().isPresent()) {
             return Optional.empty();
         }

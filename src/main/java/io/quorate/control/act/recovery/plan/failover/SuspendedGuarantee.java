@@ -49,13 +49,4 @@ public final class SuspendedGuarantee {
                 ? Optional.empty()
                 : Optional.of(new CommitRisk(Certainty.POSSIBLE, cause + ", so its last commits may exist only there"));
     }
-
-    /** Whether the policy lets a failover take this risk without an operator. */
-    static boolean tolerates(RecoveryPolicy policy, Certainty certainty) {
-        return switch (policy.durability().toleratedLoss()) {
-            case NONE -> false;
-            case POSSIBLE -> certainty == Certainty.POSSIBLE;
-            case KNOWN -> true;
-        };
-    }
 }

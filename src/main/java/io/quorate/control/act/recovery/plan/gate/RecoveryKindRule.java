@@ -57,7 +57,7 @@ public record RecoveryKindRule(
                         policy.constraints()
                                 .settingName(
                                         policy.reopensOnlyAfterRestart()
-                                                ? DurabilityKeys.REOPEN_PRIMARY
+                                                ? DurabilityKeys.DURABILITY
                                                 : RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
                         policy.otherFailures().makesPrimaryWritable()
                                 || policy.durability().reopensPrimary(),

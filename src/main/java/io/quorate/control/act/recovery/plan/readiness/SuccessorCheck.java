@@ -97,7 +97,9 @@ final class SuccessorCheck {
             boolean isSimulated = failure.reprobedPositions().isEmpty();
             String precaution = SuspendedGuarantee.appliesTo(failure, policy)
                     ? "restore lossless semi-sync; quorate-client status shows what is missing"
-                    : "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client";
+                    : !policy.durability().isLossless()
+                            ? "repair the replication of the replicas that may be promoted"
+                            : "bring these replicas back, or wait until Quorate has replaced them; monitor every semi-sync client";
             return Check.fail(
                     Gate.SUCCESSOR,
                     isSimulated ? "the failover would be refused, because " + reason : reason,

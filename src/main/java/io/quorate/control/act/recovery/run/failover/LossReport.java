@@ -194,10 +194,10 @@ final class LossReport {
         if (!hasUnreachableReplica) {
             return List.of(successor + " is promoted but lacks transactions that only " + failure.failed()
                     + " holds. Save them from there"
-                    + " before rebuilding that server; FailMasterPromotionOnKnownLoss refuses such a failover");
+                    + " before rebuilding that server");
         }
         return List.of(successor + " is promoted but lacks transactions that an unreachable replica may hold: "
                 + plan.loss().get().transactions() + ". Save them from there or from " + failure.failed()
-                + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover");
+                + " before rebuilding those servers");
     }
 }

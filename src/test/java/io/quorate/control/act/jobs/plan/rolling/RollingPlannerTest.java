@@ -136,14 +136,10 @@ class RollingPlannerTest {
                 .isEqualTo(expectedHosts);
     }
 
-    @ParameterizedTest
-    @CsvSource({"NONE,true", "POSSIBLE,false"})
-    void theOnlyAcknowledgerTakesTheFailoverWithItIfAPossibleLossIsRefused(
-            DurabilityPolicy.ToleratedLoss toleratedLoss, boolean isRuledOut) {
+    @Test
+    void theOnlyAcknowledgerTakesTheFailoverWithIt() {
         RecoveryPolicy policy = RecoveryPolicyFixtures.withDurability(
-                RecoveryPolicy.DEFAULT,
-                new DurabilityPolicy(
-                        DurabilityPolicy.Mode.LOSSLESS_CROSS_DC, 1, false, toleratedLoss, false, false, 0));
+                RecoveryPolicy.DEFAULT, new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS_CROSS_DC, 1, false));
 
         ClusterPlan plan = plan("""
                 db1 primary dc=east semi-sync-active semi-sync-timeout=50d clients=1
@@ -155,7 +151,7 @@ class RollingPlannerTest {
                 .filteredOn(
                         step -> step.server().host().equals("db2") && Risk.FEWER_ACKNOWLEDGEMENTS.isAcceptedBy(step))
                 .isNotEmpty()
-                .allMatch(step -> Risk.NO_FAILOVER.isAcceptedBy(step) == isRuledOut);
+                .allMatch(step -> Risk.NO_FAILOVER.isAcceptedBy(step));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan.failover;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -328,7 +329,7 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void unappliedRelayLogsExcludeACandidateIfThePolicySaysSo() {
-        String topologyText = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
+        String topologyText = "db1 primary refused gtid=1-905\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
         PrimaryFailure failure = Plans.failure(topologyText).withReprobedPositionsFromTopology();
         RecoveryPlan plan = Plans.plan(
                 new DeadPrimaryPlanner(DEFAULT.with(Constraints.NONE.withRelayLogPolicy(RelayLogPolicy.REFUSE)))
@@ -364,7 +365,7 @@ class DeadPrimaryPlannerTest {
         PrimaryFailure failure = Plans.failure("db1 primary refused\n+ db2 gtid=1-905\n+ db3 gtid=1-900");
         Measurement measurement =
                 Measurement.of(Map.of(key("db2"), position(failure, "db2"), key("db3"), position(failure, "db3")));
-        DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
+        DeadPrimaryPlanner planner = new DeadPrimaryPlanner(acceptingLoss(DEFAULT));
         RecoveryPlan planAfterExclusion =
                 Plans.plan(planner.decide(failure, measurement.withExcludedCandidate(key("db2"), "it did not stop")));
         assertThat(planAfterExclusion.successor()).isEqualTo(key("db3"));

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.plan.readiness;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withPrimaryFilter;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
@@ -367,7 +368,12 @@ class ReadinessForecastTest {
     @Test
     void forecastsTheLossOfTransactionsThatNoReplicaReceived() {
         String topologyText = "db1 primary refused gtid=1-905\n+ db2 io-error gtid=1-900\n+ db3 io-error gtid=1-903";
-        ReadinessForecast readinessForecast = ReadinessFixtures.of(topologyText, ReadinessFixtures.RECOVER_ALL)
+        assertThat(ReadinessFixtures.of(topologyText, ReadinessFixtures.RECOVER_ALL)
+                        .currentFailures())
+                .first()
+                .matches(byDefault -> !byDefault.isRecoveredAutomatically());
+        ReadinessForecast readinessForecast = ReadinessFixtures.of(
+                        topologyText, acceptingLoss(ReadinessFixtures.RECOVER_ALL))
                 .currentFailures()
                 .get(0);
         assertThat(readinessForecast.isRecoveredAutomatically()).isTrue();

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.control;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withFailOnHookFailure;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withRefuseKnownDataLoss;
 import static io.quorate.control.act.recovery.run.Incident.result;
@@ -120,6 +121,7 @@ class RecoveryLifecycleTest {
     void reportsTransactionsOfThePrimaryThatNoReplicaReceived() {
         Incident withLostTransactions =
                 new Incident(EXECUTOR, TOPOLOGY.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
+        withLostTransactions.policy = acceptingLoss(withLostTransactions.policy);
         RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).contains(key("db2"));
         RecoveryRecord.Loss loss = result.loss().orElseThrow();
@@ -395,6 +397,7 @@ class RecoveryLifecycleTest {
 
     @Test
     void theNextCandidateIsPromotedIfTheFirstDiesDuringItsPromotion() {
+        incident.policy = acceptingLoss(incident.policy);
         incident.servers
                 .server("db2")
                 .beforeCall("reset", () -> incident.servers.server("db2").makeUnreachable());
@@ -423,7 +426,7 @@ class RecoveryLifecycleTest {
 
     @Test
     void waitsForTheOnlyReplicaUntilItsIoThreadStops() {
-        Incident singleReplica = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900");
+        Incident singleReplica = new Incident(EXECUTOR, "db1 primary refused gtid=1-900\n+ db2 io-error gtid=1-900");
         FakeServer connectingReplica = singleReplica.servers.server("db2");
         connectingReplica.beforeCall("stop", () -> {
             connectingReplica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
@@ -438,6 +441,7 @@ class RecoveryLifecycleTest {
 
     @Test
     void fencesTheCandidateAndPromotesAnotherIfMakingItWritableTimesOut() {
+        incident.policy = acceptingLoss(incident.policy);
         incident.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));

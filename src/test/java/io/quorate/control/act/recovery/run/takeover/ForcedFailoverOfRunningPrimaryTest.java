@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.takeover;
 
+import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.acceptingLoss;
 import static io.quorate.control.act.recovery.run.takeover.TakeoverFixture.result;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,6 +88,7 @@ class ForcedFailoverOfRunningPrimaryTest {
 
     @Test
     void transactionsThatNoReplicaCanReceiveAreReportedAsLost() {
+        fixture.recoveryPolicy = acceptingLoss(fixture.recoveryPolicy);
         primary.beforeCall("setReadOnly", () -> {
             primary.commit(LAST_COMMITS);
             List.of("db2", "db3")
