@@ -12,6 +12,7 @@ import io.quorate.app.settings.Features;
 import io.quorate.base.dns.DnsCache;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Finding;
 import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.TlsFileChecks;
@@ -47,12 +48,18 @@ public final class KvCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         DnsCache.lowerTtls();
+        options.requireStatedNetworkAddress();
         Configuration baseConfiguration = requireValid(load(options.configFiles()));
         List<String> joinAddresses = options.joinAddresses(new PeerCheck(baseConfiguration)::isInCluster);
         Path dataFolder = dataFolder();
         Configuration configuration =
                 generateConfiguration(dataFolder, joinAddresses, baseConfiguration.get(HttpSecurityKeys.USE_SSL));
-        SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
+        List<Finding> securityFindings = SecurityChecks.ofKeyValueNode(configuration);
+        securityFindings.forEach(spec.commandLine().getErr()::println);
+        if (securityFindings.stream().anyMatch(Finding::isError)) {
+            deleteIfTemporary(dataFolder);
+            return 1;
+        }
         TlsFileChecks.checkAtStartup(configuration).forEach(spec.commandLine().getErr()::println);
         try {
             ListenerCheck.requireFree(configuration);

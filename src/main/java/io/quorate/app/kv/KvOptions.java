@@ -29,8 +29,7 @@ public final class KvOptions {
     @Option(
             names = {"-haddr", "--haddr"},
             paramLabel = "HOST:PORT",
-            description =
-                    "HTTP address. Default: this machine's address, with port 11000 or the --raddr port minus 1000.")
+            description = "HTTP address. Default: 127.0.0.1:11000, or the --raddr host and port minus 1000.")
     private Optional<String> http = Optional.empty();
 
     @Option(
@@ -82,6 +81,22 @@ public final class KvOptions {
         return LocalAddress.of(networkInterface);
     }
 
+    /** @throws IllegalArgumentException if other hosts must reach this node, and no option gives it an address */
+    public void requireStatedNetworkAddress() throws IOException {
+        if (http.isPresent() || raft.isPresent()) {
+            return;
+        }
+        boolean joinsOtherHost = Arrays.stream(joinAddresses.split(",", -1))
+                .map(String::strip)
+                .anyMatch(entry -> !entry.isEmpty() && !entry.startsWith(":") && !KvAddresses.isLoopback(entry));
+        if (joinsOtherHost
+                || networkInterface.isPresent()
+                || !KvAddresses.isLoopback(addresses().raft())) {
+            throw new IllegalArgumentException("without --haddr the node listens only on loopback, but --rjoin, --iface"
+                    + " or its stored ID needs a network address; add --haddr :11000");
+        }
+    }
+
     public KvAddresses addresses() throws IOException {
         return addresses(localAddress());
     }
@@ -130,7 +145,10 @@ public final class KvOptions {
                 .toList();
         if (!joinEntries.isEmpty() && !addresses.isSelf(joinEntries.get(0), localAddress)) {
             List<String> members = joinEntries.stream()
-                    .map(entry -> KvAddresses.withDefaultHost(entry, addresses.localHost(localAddress)))
+                    // A node on this machine listens on the machine's address, or only on loopback.
+                    .flatMap(entry -> Stream.of(addresses.localHost(localAddress), "127.0.0.1")
+                            .map(host -> KvAddresses.withDefaultHost(entry, host)))
+                    .distinct()
                     .toList();
             if (hasClusterOfItsOwn(addresses) && members.stream().anyMatch(isInCluster)) {
                 throw new IllegalArgumentException(folder() + " holds a store whose only member is this node, so the"
