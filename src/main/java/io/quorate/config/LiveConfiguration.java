@@ -1,6 +1,8 @@
 package io.quorate.config;
 
+import io.quorate.base.tls.PassphrasePrompt;
 import io.quorate.config.Finding.Severity;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,7 @@ public final class LiveConfiguration {
     private final Overlays overlays;
     private volatile Configuration current;
     private volatile boolean areFilesRejected;
+    private volatile boolean areFilesUnusable;
 
     /**
      * @param initialConfiguration the configuration loaded at start-up
@@ -74,13 +77,24 @@ public final class LiveConfiguration {
                 || result instanceof Reconfiguration.Accepted
                 || regularResult.configuration().isEmpty()) {
             areFilesRejected = result instanceof Reconfiguration.Refused;
+            areFilesUnusable &= areFilesRejected;
         }
         return result;
     }
 
-    /** Whether the latest reload of the regular files was refused. */
+    /** Reads the files as a starting node would, including the secrets and certificates that they name. Applies nothing. */
+    public synchronized void checkFiles() {
+        areFilesUnusable = fileLoader
+                .get()
+                .configuration()
+                .map(onDisk -> TlsFileChecks.of(onDisk, Path.of(""), PassphrasePrompt::cachedPassphrase).stream()
+                        .anyMatch(Finding::isError))
+                .orElse(true);
+    }
+
+    /** Whether the latest reload of the regular files was refused, or {@link #checkFiles} has found an error since. */
     public boolean areFilesRejected() {
-        return areFilesRejected;
+        return areFilesRejected || areFilesUnusable;
     }
 
     private Reconfiguration apply(LoadResult regularResult, Optional<String> overlay) {

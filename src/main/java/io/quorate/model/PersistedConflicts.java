@@ -53,7 +53,9 @@ public final class PersistedConflicts {
     public static List<String> asPrimary(Instance server, boolean usesSemiSync, boolean willBeMadeWritable) {
         PersistedConflicts conflicts = new PersistedConflicts(server);
         // A persisted read_only is no conflict: quorate prepare sets it, so that a replaced primary returns read-only.
-        if (!willBeMadeWritable && conflicts.isPersistedAs("super_read_only", true)) {
+        if (!willBeMadeWritable
+                && conflicts.isPersistedAs("super_read_only", true)
+                && !conflicts.isPersistedAs("read_only", true)) {
             conflicts.messages.add(conflicts.describe("super_read_only", true, "as the primary it would refuse writes")
                     + "; enable RecoverNonWriteableMaster, or run set-writeable after a restart");
         }

@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param stalePasswords present if a password is known to be stale
  * @param lacksRewindPrivileges false also if the grants were not read
  * @param replicaStall present if the server is a replica that makes no progress although its threads run
+ * @param loginObstacles present if there is one
  */
 public record ServerImpairments(
         boolean refusesClients,
@@ -38,7 +39,8 @@ public record ServerImpairments(
         Optional<LockWait> lockWait,
         Optional<StalePasswords> stalePasswords,
         boolean lacksRewindPrivileges,
-        Optional<ReplicaStall> replicaStall) {
+        Optional<ReplicaStall> replicaStall,
+        Optional<LoginObstacles> loginObstacles) {
 
     public static final ServerImpairments NONE = new ServerImpairments(false, "");
 
@@ -72,6 +74,7 @@ public record ServerImpairments(
                 lockWait,
                 Optional.empty(),
                 /* lacksRewindPrivileges= */ false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -100,14 +103,19 @@ public record ServerImpairments(
     }
 
     public ServerImpairments withQueryErrors(Map<String, String> errors) {
-        return copy(errors, replicaStall);
+        return copy(errors, replicaStall, loginObstacles);
     }
 
     public ServerImpairments withReplicaStall(Optional<ReplicaStall> stall) {
-        return copy(queryErrors, stall);
+        return copy(queryErrors, stall, loginObstacles);
     }
 
-    private ServerImpairments copy(Map<String, String> errors, Optional<ReplicaStall> stall) {
+    public ServerImpairments withLoginObstacles(LoginObstacles obstacles) {
+        return copy(queryErrors, replicaStall, Optional.of(obstacles));
+    }
+
+    private ServerImpairments copy(
+            Map<String, String> errors, Optional<ReplicaStall> stall, Optional<LoginObstacles> obstacles) {
         return new ServerImpairments(
                 refusesClients,
                 applierWaitState,
@@ -120,6 +128,7 @@ public record ServerImpairments(
                 lockWait,
                 stalePasswords,
                 lacksRewindPrivileges,
-                stall);
+                stall,
+                obstacles);
     }
 }

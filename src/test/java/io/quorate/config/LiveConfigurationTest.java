@@ -6,6 +6,7 @@ import io.quorate.app.settings.Features;
 import io.quorate.config.keys.ProcessKeys;
 import io.quorate.config.keys.TopologyKeys;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,24 @@ class LiveConfigurationTest {
         assertThat(liveConfiguration.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER))
                 .isEqualTo("b");
         assertThat(changeCount).isEqualTo(1);
+    }
+
+    @Test
+    void noticesFilesThatNoLongerLoadWithoutAReload() {
+        String valid = configText;
+        for (String broken : List.of(
+                "{",
+                "{\"MySQLTopologyPassword\": \"${file:/no/such/file}\"}",
+                "{\"MySQLTopologySSLCAFile\": \"/no/such/file\"}")) {
+            configText = broken;
+            liveConfiguration.checkFiles();
+            assertThat(liveConfiguration.areFilesRejected()).as(broken).isTrue();
+
+            configText = valid;
+            liveConfiguration.checkFiles();
+            assertThat(liveConfiguration.areFilesRejected()).isFalse();
+        }
+        assertThat(changeCount).isZero();
     }
 
     @Test

@@ -19,12 +19,29 @@ import java.util.stream.Stream;
  * @param hashes on MySQL, the current password and then the retained one; empty if the account uses a plugin or a
  *     format that Quorate cannot compare with
  * @param isOfSession whether the reading session uses this account
+ * @param isBlocked whether the account is locked, or its password has expired
+ * @param requiresTls whether the account has a {@code REQUIRE} clause
  */
-public record AccountPasswords(String user, String host, List<PasswordHash> hashes, boolean isOfSession) {
+public record AccountPasswords(
+        String user,
+        String host,
+        List<PasswordHash> hashes,
+        boolean isOfSession,
+        boolean isBlocked,
+        boolean requiresTls) {
 
     private static final Set<String> KNOWN_PLUGINS = Set.of("mysql_native_password", "caching_sha2_password");
     private static final Pattern PLUGIN = Pattern.compile("\"plugin\"\\s*:\\s*\"([^\"]*)\"");
     private static final Pattern HASH = Pattern.compile("\"authentication_string\"\\s*:\\s*\"([^\"]*)\"");
+
+    private static final Pattern BLOCKED =
+            Pattern.compile("\"account_locked\"\\s*:\\s*true|\"password_last_changed\"\\s*:\\s*0\\b");
+    private static final Pattern REQUIRES_TLS = Pattern.compile("\"ssl_type\"\\s*:\\s*[1-9]");
+
+    /** A lifetime of 0 means that the password never expires. */
+    private static final String MYSQL_STATE =
+            "ssl_type <> '' AS requires_tls, account_locked = 'Y' OR password_expired = 'Y'"
+                    + " OR password_last_changed < NOW() - INTERVAL NULLIF(IFNULL(password_lifetime, @@default_password_lifetime), 0) DAY AS is_blocked";
 
     /** Whether the server can keep two passwords for one account. */
     public static boolean allowsTwo(ServerVersion version) {
@@ -54,7 +71,7 @@ public record AccountPasswords(String user, String host, List<PasswordHash> hash
         return session
                 .query("SELECT /*+ MAX_EXECUTION_TIME(500) */" + columns
                         + "plugin, HEX(authentication_string) AS current_hash, " + retained
-                        + " AS retained_hash FROM mysql.user" + filter)
+                        + " AS retained_hash, " + MYSQL_STATE + " FROM mysql.user" + filter)
                 .stream()
                 .map(AccountPasswords::ofMySql)
                 .toList();
@@ -66,7 +83,9 @@ public record AccountPasswords(String user, String host, List<PasswordHash> hash
                 List.of(row.textOrEmpty("plugin")),
                 Stream.concat(Stream.of(row.textOrEmpty("current_hash")), row.text("retained_hash").stream())
                         .map(PasswordHash::ofHex)
-                        .toList());
+                        .toList(),
+                row.isYes("is_blocked"),
+                row.isYes("requires_tls"));
     }
 
     private static AccountPasswords ofMariaDb(Row row) {
@@ -77,13 +96,21 @@ public record AccountPasswords(String user, String host, List<PasswordHash> hash
                 HASH.matcher(json)
                         .results()
                         .map(match -> new PasswordHash(Secret.of(match.group(1))))
-                        .toList());
+                        .toList(),
+                BLOCKED.matcher(json).find(),
+                REQUIRES_TLS.matcher(json).find());
     }
 
-    private static AccountPasswords of(Row row, List<String> plugins, List<PasswordHash> hashes) {
+    private static AccountPasswords of(
+            Row row, List<String> plugins, List<PasswordHash> hashes, boolean isBlocked, boolean requiresTls) {
         boolean isKnown = KNOWN_PLUGINS.containsAll(plugins) && hashes.stream().allMatch(PasswordHash::hasKnownFormat);
         return new AccountPasswords(
-                row.textOrEmpty("user"), row.textOrEmpty("host"), isKnown ? hashes : List.of(), row.isYes("is_own"));
+                row.textOrEmpty("user"),
+                row.textOrEmpty("host"),
+                isKnown ? hashes : List.of(),
+                row.isYes("is_own"),
+                isBlocked,
+                requiresTls);
     }
 
     /** Whether one of the user's accounts that other hosts can use provably refuses the password. */

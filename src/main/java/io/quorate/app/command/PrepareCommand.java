@@ -4,11 +4,15 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.app.settings.MySqlSettingsMapper;
 import io.quorate.config.Configuration;
+import io.quorate.config.NodeAddress;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DrillKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.Key;
+import io.quorate.config.keys.ProxyKeys;
 import io.quorate.config.keys.PseudoGtidKeys;
+import io.quorate.config.keys.PublishingKeys;
+import io.quorate.config.keys.RaftKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.TopologyKeys;
 import io.quorate.model.InstanceKey;
@@ -18,16 +22,22 @@ import io.quorate.model.ServerGrant.Feature;
 import io.quorate.model.ServerGrant.Scope;
 import io.quorate.model.TableName;
 import io.quorate.setup.FileChanges;
+import io.quorate.setup.ServerCertificates;
+import io.quorate.setup.SetupFolder;
 import io.quorate.setup.SshCopies;
 import io.quorate.setup.prepare.Goal;
+import io.quorate.setup.prepare.KnownHosts;
 import io.quorate.setup.prepare.Preparation;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,14 +109,15 @@ public final class PrepareCommand implements Callable<Integer> {
             paramLabel = "PATTERN",
             split = ",",
             description =
-                    "The hosts of Quorate's account: the nodes and the proxies. Default: those of the existing account, or %%.")
+                    "The hosts of Quorate's account: the nodes, the proxies and, for clones, the servers. Default: the addresses of those that the configuration names.")
     private List<String> accountHosts = List.of();
 
     @Option(
             names = "--replication-host",
             paramLabel = "PATTERN",
             split = ",",
-            description = "The hosts of the replication account: the servers. Default: as for --account-host.")
+            description =
+                    "The hosts of the replication account: the servers. Default: the addresses of the named servers.")
     private List<String> replicationHosts = List.of();
 
     @Option(
@@ -160,7 +172,8 @@ public final class PrepareCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        Preparation preparation = new Preparation(goal, optionFiles.orElseGet(setup::optionFiles), out, err);
+        Preparation preparation = new Preparation(
+                goal, optionFiles.orElseGet(setup::optionFiles), new ServerCertificates(setup.folder()), out, err);
         Preparation.Outcome outcome = preparation.run(settings, admin.account(environment, terminal), this::confirm);
         if (outcome != Preparation.Outcome.FAILED && !isDryRun && !isDeclined) {
             dataCenters.save(setup.folder(), out);
@@ -210,6 +223,12 @@ public final class PrepareCommand implements Callable<Integer> {
         ServerGrant.of(features).forEach(grant -> grants.put(grant, grant.scope()));
         grants.replace(ServerGrant.DRILL, schemaOf(config.get(DrillKeys.TABLE)));
         grants.replace(ServerGrant.WRITE_PROBE, schemaOf(config.get(TopologyKeys.WRITE_PROBE_TABLE)));
+        List<String> serverNames = servers.stream().map(InstanceKey::host).toList();
+        List<String> clients = nodesAndProxies(config);
+        if (features.contains(Feature.CLONE)) {
+            // The recipient of a clone logs in to the donor with this account.
+            clients.addAll(serverNames);
+        }
         Optional<Goal.Account> replicationAccount =
                 replicates || !config.get(TopologyKeys.REPLICATION_USER).isEmpty()
                         ? Optional.of(account(
@@ -217,6 +236,7 @@ public final class PrepareCommand implements Callable<Integer> {
                                 TopologyKeys.REPLICATION_USER,
                                 TopologyKeys.REPLICATION_PASSWORD,
                                 replicationHosts,
+                                KnownHosts.of(serverNames, servers),
                                 Map.of(ServerGrant.REPLICATE, Scope.GLOBAL)))
                         : Optional.empty();
         boolean usesPseudoGtid = features.contains(Feature.PSEUDO_GTID)
@@ -229,6 +249,7 @@ public final class PrepareCommand implements Callable<Integer> {
                         TopologyKeys.MYSQL_TOPOLOGY_USER,
                         TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
                         accountHosts,
+                        KnownHosts.of(clients, servers),
                         grants),
                 replicationAccount,
                 settings.nameResolution().ownName(),
@@ -239,7 +260,37 @@ public final class PrepareCommand implements Callable<Integer> {
                 appliesInParallel,
                 WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE))
                         .filter(table -> features.contains(Feature.WRITE_PROBE)),
-                admin.ssh());
+                admin.ssh(),
+                settings.tls(),
+                addresses(servers),
+                config.get(TopologyKeys.USE_SUPER_READ_ONLY));
+    }
+
+    /** A node that is not part of a Raft cluster is taken to run on this machine. */
+    private List<String> nodesAndProxies(Configuration config) {
+        List<String> addresses =
+                new ArrayList<>(setup.folder().map(SetupFolder::nodes).orElse(List.of()));
+        if (config.get(RaftKeys.RAFT_ENABLED)) {
+            addresses.addAll(config.get(RaftKeys.RAFT_NODES));
+            config.optionalText(RaftKeys.RAFT_ADVERTISE).ifPresent(addresses::add);
+        }
+        if (addresses.isEmpty()) {
+            addresses.add(KnownHosts.THIS_MACHINE);
+        }
+        config.get(ProxyKeys.PROXIES).values().forEach(proxy -> addresses.add(proxy.address()));
+        config.optionalText(PublishingKeys.PROXYSQL_ADMIN_ADDRESS).ifPresent(addresses::add);
+        return addresses.stream()
+                .flatMap(address -> NodeAddress.parseWithOptionalNodeId(address, 0).stream())
+                .map(NodeAddress::host)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static Map<InstanceKey, String> addresses(List<InstanceKey> servers) {
+        Map<InstanceKey, String> addresses = new HashMap<>();
+        servers.forEach(server -> KnownHosts.of(List.of(server.host()), servers).addresses().stream()
+                .min(Comparator.comparing(address -> address.contains(":")))
+                .ifPresent(address -> addresses.put(server, address)));
+        return addresses;
     }
 
     private static Scope schemaOf(String table) {
@@ -251,6 +302,7 @@ public final class PrepareCommand implements Callable<Integer> {
             Key<String> user,
             Key<Secret> password,
             List<String> patterns,
+            KnownHosts knownHosts,
             Map<ServerGrant, Scope> grants) {
         if (config.get(user).isEmpty() || config.get(password).isEmpty()) {
             throw usage("the configuration must set " + user.name() + " and " + password.name()
@@ -263,7 +315,8 @@ public final class PrepareCommand implements Callable<Integer> {
         List<String> lowerCasePatterns = patterns.stream()
                 .map(pattern -> pattern.toLowerCase(Locale.ROOT))
                 .toList();
-        return new Goal.Account(config.get(user), config.get(password), password.name(), lowerCasePatterns, grants);
+        return new Goal.Account(
+                config.get(user), config.get(password), password.name(), lowerCasePatterns, knownHosts, grants);
     }
 
     private Set<Feature> features(Configuration config) {

@@ -98,13 +98,16 @@ final class ServerOptions {
     /**
      * TLS is off because MariaDB 11.4 and later would generate an RSA key at each start, which takes up to ten seconds.
      */
-    private static List<String> mariaDbOptions() {
-        return List.of(
-                "--skip-ssl",
+    private List<String> mariaDbOptions() {
+        List<String> options = new ArrayList<>(List.of(
                 "--innodb-log-file-size=4M",
                 "--innodb-undo-tablespaces=0",
                 "--aria-pagecache-buffer-size=8M",
-                "--performance-schema=OFF");
+                "--performance-schema=OFF"));
+        if (installation.version() >= 110_400) {
+            options.add("--skip-ssl");
+        }
+        return options;
     }
 
     private List<String> oracleOptions() {

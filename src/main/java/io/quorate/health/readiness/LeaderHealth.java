@@ -3,10 +3,11 @@ package io.quorate.health.readiness;
 import io.quorate.control.act.recovery.plan.readiness.Defect;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.Optional;
 
-/** Marks clusters as not ready while the leader has a health problem that prevents failovers. */
+/** Marks clusters as not ready while the leader could not run a failover, or a node could not start again. */
 final class LeaderHealth {
 
     private LeaderHealth() {}
@@ -18,7 +19,23 @@ final class LeaderHealth {
                         .findFirst()
                         .map(problem -> new Defect(
                                 "the leader " + leader.id() + " fails the health check " + problem.describe(),
-                                "repair or restart the node " + leader.id())));
+                                "repair or restart the node " + leader.id())))
+                .or(() -> health.members().stream()
+                        .filter(MemberHealth::isActive)
+                        .flatMap(node -> node.knownProblems().stream()
+                                .filter(LeaderHealth::preventsRestart)
+                                .map(problem -> new Defect(
+                                        "the node " + node.id() + " would not work after a restart: "
+                                                + problem.describe(),
+                                        "correct the files of " + node.id() + " before it restarts")))
+                        .findFirst());
+    }
+
+    /** The code of an expired certificate also covers the last days before the expiry. */
+    private static boolean preventsRestart(HealthProblem problem) {
+        return problem.code() == HealthProblem.Code.RELOAD_FAILED
+                || (problem.code() == HealthProblem.Code.CERTIFICATE_CRITICAL
+                        && problem.message().contains(" expired at "));
     }
 
     static Readiness applyTo(Optional<Defect> defect, Readiness readiness) {

@@ -1,8 +1,10 @@
 package io.quorate.setup.prepare;
 
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.adapters.mysql.sql.SqlText;
+import io.quorate.config.keys.HostPattern;
 import io.quorate.model.Privileges;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
@@ -10,9 +12,11 @@ import io.quorate.model.ServerGrant.Privilege;
 import io.quorate.setup.prepare.Goal.Account;
 import io.quorate.setup.prepare.PreparationPlan.Remedy;
 import io.quorate.setup.prepare.Server.AccountName;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Plans accounts, grants and the write probe's table, so that no server gets an errant transaction. */
 final class AccountPlanner {
@@ -44,12 +48,36 @@ final class AccountPlanner {
                 .distinct()
                 .sorted()
                 .toList();
-        return existingHosts.isEmpty() ? List.of("%") : existingHosts;
+        // A new address would take precedence over a pattern or a name that covers it, and hide that account's grants.
+        if (!existingHosts.stream().allMatch(HostPattern::isAddress)) {
+            return existingHosts;
+        }
+        KnownHosts known = account.knownHosts();
+        if (!known.unresolved().isEmpty() || known.addresses().isEmpty()) {
+            (existingHosts.isEmpty() ? plan.refusals : plan.notes)
+                    .add(
+                            "The account " + account.user() + " cannot admit " + String.join(", ", known.unresolved())
+                                    + ", because this machine finds no address. Name the hosts with --account-host and --replication-host.");
+        }
+        return Stream.concat(existingHosts.stream(), known.addresses().stream())
+                .distinct()
+                .toList();
     }
 
     void plan() {
         fleet.servers().forEach(this::check);
-        fleet.clusters().forEach(this::planCluster);
+        if (remedy() == Remedy.STEPS) {
+            fleet.clusters().forEach(this::planCluster);
+        }
+    }
+
+    /** New accounts wait for TLS on every server, so that they can require it. */
+    private Remedy remedy() {
+        return fleet.servers().stream().anyMatch(server -> TlsPlanner.lacksTls(goal.tls(), server))
+                        && fleet.servers().stream()
+                                .anyMatch(server -> !server.grants().keySet().containsAll(accounts.keySet()))
+                ? Remedy.LATER_RUN
+                : Remedy.STEPS;
     }
 
     private void check(Server server) {
@@ -64,14 +92,14 @@ final class AccountPlanner {
                         + " was not checked, because a login from this host does not use that account.");
             }
             if (!server.grants().containsKey(name)) {
-                plan.lack(server, Remedy.STEPS, "the account " + name);
+                plan.lack(server, remedy(), "the account " + name);
             } else {
                 Privilege.clauses(missing(server, name, account))
-                        .forEach(clause -> plan.lack(server, Remedy.STEPS, clause + " for " + name));
+                        .forEach(clause -> plan.lack(server, remedy(), clause + " for " + name));
             }
         });
         if (lacksProbeTable(server)) {
-            plan.lack(server, Remedy.STEPS, "the table " + goal.probeTable().orElseThrow() + ", for test writes");
+            plan.lack(server, remedy(), "the table " + goal.probeTable().orElseThrow() + ", for test writes");
         } else if (goal.probeTable().isPresent() && !server.contents().hasProbeTable()) {
             plan.notes.add(
                     server.key()
@@ -170,20 +198,26 @@ final class AccountPlanner {
 
     private void planUnlogged(Server server) {
         if (refusesAdministrator(server)) {
-            plan.refusals.add(
-                    server.key() + " has super_read_only=ON, and cannot get what it lacks by replication;"
-                            + " run SET GLOBAL super_read_only = OFF there, which leaves read_only on, and restore it afterwards");
+            // This leaves read_only on.
+            plan.run(server, "SET GLOBAL super_read_only = OFF");
         }
         if (fleet.hasUnnamedReplicas(server)) {
             plan.notes.add(
                     server.key() + " has replicas that were not named. They do not get the accounts and tables.");
         }
         planStatements(server, List.of(server), /* isLogged= */ false);
+        if (refusesAdministrator(server)) {
+            plan.run(server, SettingPlanner.SET_SUPER_READ_ONLY);
+        }
     }
 
     /** {@code IF NOT EXISTS} keeps an existing password, and lets the statements replicate to any of the servers. */
     private void planStatements(Server target, List<Server> lacking, boolean isLogged) {
         plan.run(target, "SET SESSION sql_log_bin = " + (isLogged ? 1 : 0));
+        // The nodes connect without TLS only if the configuration states that, or on loopback.
+        boolean requiresTls = goal.tls().use() != MySqlSettings.Tls.Use.NEVER
+                && fleet.servers().stream().allMatch(Server::usesTls);
+        Map<String, List<String>> grantees = new LinkedHashMap<>();
         accounts.forEach((name, account) -> {
             List<String> clauses = Privilege.clauses(lacking.stream()
                     .flatMap(server -> missing(server, name, account).stream())
@@ -192,19 +226,21 @@ final class AccountPlanner {
                 String create = "CREATE USER IF NOT EXISTS " + name + " IDENTIFIED BY ";
                 // default_password_lifetime would otherwise lock out the nodes and the replicas. Older MariaDB has no
                 // expiry.
-                String expiry =
-                        target.settings().value("default_password_lifetime").isPresent()
+                String options = (requiresTls ? " REQUIRE SSL" : "")
+                        + (target.settings().value("default_password_lifetime").isPresent()
                                 ? " PASSWORD EXPIRE NEVER"
-                                : "";
+                                : "");
                 plan.steps.add(new PreparationStep.Statement(
                         target.key(),
-                        create + "'<" + account.passwordKey() + ">'" + expiry,
+                        create + "'<" + account.passwordKey() + ">'" + options,
                         Secret.of(create
                                 + SqlText.quoteWithEscapes(account.password().reveal())
-                                + expiry)));
+                                + options)));
             }
-            clauses.forEach(clause -> plan.run(target, "GRANT " + clause + " TO " + name));
+            clauses.forEach(clause ->
+                    grantees.computeIfAbsent(clause, _ -> new ArrayList<>()).add(name.toString()));
         });
+        grantees.forEach((clause, names) -> plan.run(target, "GRANT " + clause + " TO " + String.join(", ", names)));
         if (lacking.stream().anyMatch(this::lacksProbeTable)) {
             WriteProbeTable table = goal.probeTable().orElseThrow();
             plan.run(target, table.createSchemaSql());

@@ -1,5 +1,6 @@
 package io.quorate.setup.prepare;
 
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.adapters.mysql.WriteProbeTable;
 import io.quorate.model.InstanceKey;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  * @param appliesInParallel whether every server gets parallel apply, even if only that needs a restart
  * @param probeTable empty unless nodes send test writes
  * @param ssh empty if the administrator logs in over TCP
+ * @param tls how the nodes connect
+ * @param addresses the IP address of each server whose name can be resolved
+ * @param usesSuperReadOnly whether read-only MySQL servers refuse administrators too
  */
 public record Goal(
         List<InstanceKey> servers,
@@ -30,7 +34,10 @@ public record Goal(
         boolean replicates,
         boolean appliesInParallel,
         Optional<WriteProbeTable> probeTable,
-        Optional<Ssh> ssh) {
+        Optional<Ssh> ssh,
+        MySqlSettings.Tls tls,
+        Map<InstanceKey, String> addresses,
+        boolean usesSuperReadOnly) {
 
     /**
      * How to reach each server's local socket.
@@ -41,13 +48,14 @@ public record Goal(
 
     /**
      * @param passwordKey the configuration key that holds the password
-     * @param hosts empty for the hosts at which the account exists already, or else {@code %}
+     * @param hosts as the operator has stated them; if empty, those at which the account exists, or else the known hosts
      */
     public record Account(
             String user,
             Secret password,
             String passwordKey,
             List<String> hosts,
+            KnownHosts knownHosts,
             Map<ServerGrant, ServerGrant.Scope> grants) {}
 
     /** What to do about a server that is in use and has no GTIDs. */

@@ -47,6 +47,10 @@ record OptionFiles(Path folder, List<InstanceKey> servers) {
         return folder.resolve(key.host() + (sharesHost ? "-" + key.port() : "") + ".cnf");
     }
 
+    Path certificateOf(InstanceKey key) {
+        return Path.of(pathOf(key).toString().replaceFirst("cnf$", "pem"));
+    }
+
     static String text(Map<String, String> options) {
         return options.entrySet().stream()
                 .map(option -> option.getKey() + " = " + quoted(option.getValue()) + "\n")

@@ -5,12 +5,15 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
+import io.quorate.setup.ServerCertificates;
 import io.quorate.setup.prepare.PreparationPlan.Lack;
 import io.quorate.setup.prepare.PreparationPlan.Remedy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,11 +56,14 @@ public final class Preparation {
 
     private final Goal goal;
     private final OptionFiles optionFiles;
+    private final ServerCertificates certificates;
     private final PrintWriter out;
     private final PrintWriter err;
     private boolean hasMariaDb;
 
-    public Preparation(Goal goal, Path optionFolder, PrintWriter out, PrintWriter err) {
+    public Preparation(
+            Goal goal, Path optionFolder, ServerCertificates certificates, PrintWriter out, PrintWriter err) {
+        this.certificates = certificates;
         this.goal = goal;
         this.optionFiles = new OptionFiles(optionFolder, goal.servers());
         this.out = out;
@@ -208,6 +214,9 @@ public final class Preparation {
                         List.of("cannot write " + optionFiles.pathOf(key) + ": " + e + "; check --option-files"),
                         REPEAT);
             }
+            if (plan.uncertified.contains(key)) {
+                writeCertificate(key);
+            }
             out.println("  " + key + ": copy " + optionFiles.pathOf(key) + " to the server's conf.d folder as "
                     + OptionFiles.INSTALLED_NAME + ", and restart it");
             plan.overrides
@@ -230,6 +239,18 @@ public final class Preparation {
                     + " primary after a takeover.");
         }
         return Outcome.INCOMPLETE;
+    }
+
+    private void writeCertificate(InstanceKey key) throws Failure {
+        Path file = optionFiles.certificateOf(key);
+        try {
+            certificates.write(
+                    file, List.of(key.host(), goal.addresses().getOrDefault(key, key.host())), Instant.now());
+        } catch (IOException | GeneralSecurityException e) {
+            throw new Failure(List.of("cannot write " + file + ": " + e.getMessage()), REPEAT);
+        }
+        out.println("  " + key + ": copy " + file + " to " + TlsPlanner.INSTALLED_FILE
+                + ", readable only by the user mysql");
     }
 
     private void writeStopGuard() throws Failure {

@@ -34,6 +34,9 @@ final class PreparationPlan {
     /** The servers that {@code --replicate} makes replicas. */
     final Set<InstanceKey> joining = new HashSet<>();
 
+    /** The servers that get a certificate with their option file. */
+    final Set<InstanceKey> uncertified = new HashSet<>();
+
     /** Reasons to change nothing at all. */
     final List<String> refusals = new ArrayList<>();
 
@@ -54,6 +57,7 @@ final class PreparationPlan {
     static PreparationPlan of(Goal goal, Fleet fleet) {
         PreparationPlan plan = new PreparationPlan();
         new IdentityCheck(goal, fleet, plan).check();
+        new TlsPlanner(goal, fleet, plan).planAll();
         new AccountPlanner(goal, fleet, plan).plan();
         new SettingPlanner(goal, fleet, plan).plan();
         new GtidPlanner(goal, fleet, plan).plan();

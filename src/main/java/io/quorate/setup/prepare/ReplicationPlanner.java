@@ -164,12 +164,19 @@ final class ReplicationPlanner {
                 replica,
                 dialect.changeSource("", new SourceChange(primary.publicKey(), positioning, Optional.empty())));
         Map<ChannelOption, String> options = new EnumMap<>(ChannelOption.class);
-        if (ChannelOption.GET_PUBLIC_KEY.existsIn(replica.version())) {
+        boolean usesTls = fleet.servers().stream().allMatch(Server::offersTls);
+        if (!usesTls && ChannelOption.GET_PUBLIC_KEY.existsIn(replica.version())) {
             // caching_sha2_password needs the source's RSA key, or TLS, at the first login to each new source.
             options.put(ChannelOption.GET_PUBLIC_KEY, "1");
         }
         // MariaDB 11.4 and later require TLS unless it is turned off.
-        options.put(ChannelOption.SSL, fleet.servers().stream().allMatch(ReplicationPlanner::offersTls) ? "1" : "0");
+        options.put(ChannelOption.SSL, usesTls ? "1" : "0");
+        if (isMariaDb
+                && fleet.servers().stream()
+                        .anyMatch(server -> !server.value("ssl_cert").isEmpty())) {
+            // MariaDB 11.4 verifies by default, but without a CA file it can verify only a generated certificate.
+            options.put(ChannelOption.SSL_VERIFY_SERVER_CERT, "0");
+        }
         plan.run(replica, dialect.setOptions("", options));
         Goal.Account account = goal.replicationAccount().orElseThrow();
         Secret placeholder = Secret.of("<" + account.passwordKey() + ">");
@@ -179,13 +186,12 @@ final class ReplicationPlanner {
                 Secret.of(dialect.setCredentials("", ReplicationCredentials.of(account.user(), account.password())))));
         plan.run(replica, dialect.start("", ReplicationThreads.BOTH));
         plan.steps.add(new PreparationStep.AwaitSource(replica.key(), "", primary.key()));
-    }
-
-    /** MySQL 8.4 no longer has {@code have_ssl}. */
-    private static boolean offersTls(Server server) {
-        return server.settings()
-                .value("have_ssl")
-                .map("YES"::equals)
-                .orElse(!server.value("ssl_cert").isEmpty());
+        if (goal.usesSuperReadOnly()
+                && replica.settings()
+                        .value("super_read_only")
+                        .filter("OFF"::equals)
+                        .isPresent()) {
+            plan.run(replica, SettingPlanner.SET_SUPER_READ_ONLY);
+        }
     }
 }

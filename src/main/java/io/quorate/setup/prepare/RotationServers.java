@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.PasswordSql;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
@@ -57,7 +58,10 @@ final class RotationServers {
             if (opened.add(server.key())) {
                 sessions.open(server.key())
                         .ifPresentOrElse(
-                                problems::add, () -> checkSocket(server.key()).ifPresent(problems::add));
+                                problems::add,
+                                () -> checkTls(server.key())
+                                        .or(() -> checkSocket(server.key()))
+                                        .ifPresent(problems::add));
             }
         }
         if (!problems.isEmpty()) {
@@ -70,6 +74,12 @@ final class RotationServers {
             accounts.add(read(server));
         }
         return accounts;
+    }
+
+    private Optional<String> checkTls(InstanceKey key) {
+        return sessions.to(key).mayCarryPasswords()
+                ? Optional.empty()
+                : Optional.of(describe(key, PasswordSql.refusal()));
     }
 
     private Optional<String> checkSocket(InstanceKey key) {

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param probe what a node would see; read before everything else
  * @param origins the option file that has set each variable, as far as the server tells
  * @param canPersist whether the server has {@code SET PERSIST}, and loads those values when it starts
+ * @param usesTls whether the administrator's session is encrypted, as a node's would be
  * @param startsReadOnly empty if the server does not tell
  * @param binlogReaders the host of each connected reader of the binary log
  * @param grants the privileges of each existing account that has one of the goal's user names
@@ -31,6 +32,7 @@ record Server(
         ServerSettings settings,
         Map<String, String> origins,
         boolean canPersist,
+        boolean usesTls,
         Optional<Boolean> startsReadOnly,
         List<Channel> channels,
         List<String> binlogReaders,
@@ -101,6 +103,13 @@ record Server(
     /** Whether applications or replicas may depend on the server. */
     boolean isInUse() {
         return contents.userData().isPresent() || !channels.isEmpty() || replicaCount() > 0;
+    }
+
+    /** MySQL 8.4 no longer has {@code have_ssl}. */
+    boolean offersTls() {
+        return settings.value("have_ssl")
+                .map("YES"::equals)
+                .orElse(!value("ssl_cert").isEmpty());
     }
 
     /** The address that replicas use. */

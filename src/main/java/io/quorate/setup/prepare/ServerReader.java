@@ -1,5 +1,6 @@
 package io.quorate.setup.prepare;
 
+import io.quorate.adapters.mysql.AccountPasswords;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.dialect.Dialect;
@@ -112,14 +113,27 @@ final class ServerReader {
             if (rows.isEmpty()) {
                 continue;
             }
-            AdminSessions.Login login =
-                    sessions.tryLogin(key, new Accounts.Account(account.user(), account.password()));
+            List<AccountPasswords> hashes = version.isMariaDb() && !AccountPasswords.allowsTwo(version)
+                    ? List.of()
+                    : AccountPasswords.read(session, version, List.of(account.user()));
+            // A failed login can count towards a limit that locks the account.
+            AdminSessions.Login login = rows.stream().anyMatch(this::isUsable)
+                    ? sessions.tryLogin(key, new Accounts.Account(account.user(), account.password()))
+                    : new AdminSessions.Login("", "this host may not use the account");
             for (Row row : rows) {
                 AccountName name = new AccountName(account.user(), row.textOrEmpty("host"));
                 grants.put(name, new Privileges(column("SHOW GRANTS FOR " + name)));
-                if (!login.refusal().isEmpty() && row.isYes("is_usable") && !isShadowed) {
+                Optional<AccountPasswords> stored = hashes.stream()
+                        .filter(entry -> entry.host().equals(name.host()))
+                        .findFirst();
+                if (!login.refusal().isEmpty() && isUsable(row) && !isShadowed) {
                     loginErrors.put(name, login.refusal());
-                } else if (!login.currentUser().equals(name.user() + "@" + name.host())) {
+                } else if (stored.filter(entry -> entry.refuses(account.password()))
+                        .isPresent()) {
+                    loginErrors.put(name, "the password does not match the account's hash");
+                } else if (!login.currentUser().equals(name.user() + "@" + name.host())
+                        && stored.filter(entry -> entry.accepts(account.password()))
+                                .isEmpty()) {
                     unverified.add(name);
                 }
             }
@@ -133,6 +147,9 @@ final class ServerReader {
                 settings,
                 origins(),
                 canPersist,
+                !variables(session, "SHOW SESSION STATUS LIKE 'Ssl_cipher'")
+                        .getOrDefault("ssl_cipher", "")
+                        .isEmpty(),
                 startsReadOnly(settings),
                 channels(probe),
                 binlogReaders,
@@ -140,6 +157,12 @@ final class ServerReader {
                 loginErrors,
                 unverified,
                 new ContentsReader(goal, session, version, settings).read());
+    }
+
+    /** Whether a login from this host would use the account. {@code USER()} has the host's name, if it has one. */
+    private boolean isUsable(Row account) {
+        return account.isYes("is_usable")
+                || (goal.ssh().isEmpty() && KnownHosts.localAddressTowards(key).equals(account.text("host")));
     }
 
     private Map<String, String> origins() throws SQLException {

@@ -21,6 +21,9 @@ final class SettingPlanner {
 
     private static final Pattern LOOPBACK = Pattern.compile("((127\\.[\\d.]+|::1|localhost)(,|$))+");
 
+    /** Leaves the server writable if a failover has promoted it meanwhile. */
+    static final String SET_SUPER_READ_ONLY = "SET GLOBAL super_read_only = @@global.read_only";
+
     private final Goal goal;
     private final Fleet fleet;
     private final PreparationPlan plan;
@@ -57,6 +60,7 @@ final class SettingPlanner {
                 planRowFormat(server);
                 planParallelApply(server);
                 planReadOnly(server);
+                planSuperReadOnly(server);
             }
         }
     }
@@ -111,9 +115,15 @@ final class SettingPlanner {
         if (goal.ssh().isPresent()
                 && LOOPBACK.matcher(addresses).matches()
                 && !LOOPBACK.matcher(server.key().host()).matches()) {
-            change(server, "bind_address", "*", /* isDynamic= */ false);
-        } else if (addresses.equals("*")
-                && (server.origins().containsKey("bind_address")
+            String named =
+                    goal.addresses().getOrDefault(server.key(), server.key().host());
+            // Local clients keep their address where the server can listen on several.
+            boolean acceptsList = server.version().isMariaDb()
+                    ? server.version().isAtLeast(10, 11, 1)
+                    : server.version().isAtLeast(8, 0, 13);
+            change(server, "bind_address", acceptsList ? addresses + "," + named : named, /* isDynamic= */ false);
+        } else if (!addresses.isEmpty()
+                && (OptionFiles.isInstalledCopy(server.origins().getOrDefault("bind_address", ""))
                         || (server.origins().isEmpty() && goal.ssh().isPresent()))) {
             plan.option(server, "bind_address", addresses);
         }
@@ -227,6 +237,27 @@ final class SettingPlanner {
             plan.notes.add(
                     server.key() + " does not apply transactions in parallel and in order, so a failover under load"
                             + " can take seconds. --parallel-apply sets that up, with a restart.");
+        }
+    }
+
+    /** Without it, an administrator's write on a replica is an errant transaction. */
+    private void planSuperReadOnly(Server server) {
+        if (!goal.usesSuperReadOnly()
+                || server.settings().value("super_read_only").isEmpty()) {
+            return;
+        }
+        plan.option(server, "super_read_only", "ON");
+        if (server.canPersist()
+                && !server.settings().persistedBoolean("super_read_only").orElse(false)) {
+            plan.lack(server, Remedy.STEPS, "super_read_only = ON after a restart");
+            plan.run(server, "SET PERSIST_ONLY super_read_only = ON");
+        }
+        boolean isReplica = fleet.sourceOf(server).isPresent()
+                && !fleet.isInRing(server)
+                && (!server.isWritable() || fleet.signOfPromotion(server).isEmpty());
+        if (isReplica && !server.settings().isOn("super_read_only")) {
+            plan.lack(server, Remedy.STEPS, "super_read_only = ON, as a replica");
+            plan.run(server, SET_SUPER_READ_ONLY);
         }
     }
 

@@ -124,7 +124,7 @@ class PasswordRotationIT {
         await().atMost(TIMEOUT).until(() -> cluster.lastProbeOfPrimary().isAfter(watchedUntil));
         List<Optional<String>> failedLogins = failedLogins();
 
-        cluster.primary().execute("ALTER USER quorate_replication IDENTIFIED BY 'by-hand-1'");
+        cluster.primary().execute("ALTER USER quorate_replication@'127.0.0.1' IDENTIFIED BY 'by-hand-1'");
         await().atMost(TIMEOUT).until(() -> findings(REPLICATION_STALE).size() == 1);
         Files.writeString(passwordFile(MySqlAccount.REPLICATION), "by-hand-1\n");
         cluster.copyFilesAndReload();
@@ -138,8 +138,8 @@ class PasswordRotationIT {
 
         cluster.primary()
                 .execute(
-                        "ALTER USER quorate IDENTIFIED BY 'by-hand-2'",
-                        "ALTER USER quorate_replication IDENTIFIED BY 'by-hand-3'");
+                        "ALTER USER quorate@'127.0.0.1' IDENTIFIED BY 'by-hand-2'",
+                        "ALTER USER quorate_replication@'127.0.0.1' IDENTIFIED BY 'by-hand-3'");
         await().atMost(TIMEOUT)
                 .until(() -> !findings(MONITORING_STALE).isEmpty()
                         && !findings(REPLICATION_STALE).isEmpty());

@@ -2,6 +2,7 @@ package io.quorate.setup.prepare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -10,6 +11,7 @@ import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
+import java.net.InetAddress;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,7 @@ class PreparePlanTest {
                 new ServerSettings(values, persisted),
                 origins,
                 true,
+                !values.containsKey("have_ssl"),
                 Optional.of(true),
                 source == 0 ? List.of() : List.of(new Server.Channel("", key(source), 0, "", true, true, true)),
                 Collections.nCopies(replicaCount, "host"),
@@ -69,6 +72,7 @@ class PreparePlanTest {
                 server.settings(),
                 server.origins(),
                 true,
+                server.usesTls(),
                 server.startsReadOnly(),
                 server.channels(),
                 server.binlogReaders(),
@@ -88,7 +92,12 @@ class PreparePlanTest {
 
     private static PreparationPlan plan(boolean appliesInParallel, Server... servers) {
         Goal.Account account = new Goal.Account(
-                "q", Secret.of("x"), "Key", List.of(), Map.of(ServerGrant.DEFINER, ServerGrant.Scope.GLOBAL));
+                "q",
+                Secret.of("x"),
+                "Key",
+                List.of(),
+                new KnownHosts(List.of("10.0.0.9"), List.of()),
+                Map.of(ServerGrant.DEFINER, ServerGrant.Scope.GLOBAL));
         List<InstanceKey> keys = Stream.of(servers).map(Server::key).toList();
         return PreparationPlan.of(
                 new Goal(
@@ -101,7 +110,10 @@ class PreparePlanTest {
                         false,
                         appliesInParallel,
                         Optional.empty(),
-                        Optional.of(new Goal.Ssh("root", Optional.empty()))),
+                        Optional.of(new Goal.Ssh("root", Optional.empty())),
+                        MySqlSettings.Tls.DEFAULT,
+                        Map.of(key(1), "10.0.0.1"),
+                        true),
                 new Fleet(List.of(servers)));
     }
 
@@ -129,7 +141,44 @@ class PreparePlanTest {
                 .containsExactly("db1: SET SESSION sql_log_bin = 0", "db2: SET SESSION sql_log_bin = 0");
         assertThat(steps(plan, "GRANT"))
                 .containsExactly(
-                        "db1: GRANT SET_USER_ID ON *.* TO 'q'@'%'", "db2: GRANT SET_ANY_DEFINER ON *.* TO 'q'@'%'");
+                        "db1: GRANT SET_USER_ID ON *.* TO 'q'@'10.0.0.9'",
+                        "db2: GRANT SET_ANY_DEFINER ON *.* TO 'q'@'10.0.0.9'");
+    }
+
+    @Test
+    void createsAccountsForTheKnownHostsAndRequiresTls() {
+        assertThat(steps(plan(server(1, "8.4.2", 0, 0)), "CREATE USER"))
+                .containsExactly("db1: CREATE USER IF NOT EXISTS 'q'@'10.0.0.9' IDENTIFIED BY '<Key>' REQUIRE SSL");
+    }
+
+    @Test
+    void createsNoAccountUntilEveryServerHasACertificate() {
+        PreparationPlan plan =
+                plan(server(1, "10.11.6-MariaDB", 0, 1), server(2, "10.11.6-MariaDB", 1, 0, "have_ssl=DISABLED"));
+
+        assertThat(steps(plan, "CREATE USER")).isEmpty();
+        assertThat(plan.uncertified).containsExactly(key(2));
+        assertThat(plan.options.get(key(2))).containsKeys("ssl_cert", "ssl_key");
+    }
+
+    @Test
+    void setsSuperReadOnlyOnReplicasAndPersistsItEverywhere() {
+        PreparationPlan plan =
+                plan(server(1, "8.4.2", 0, 1, "super_read_only=OFF"), server(2, "8.4.2", 1, 0, "super_read_only=OFF"));
+
+        assertThat(steps(plan, "SET"))
+                .filteredOn(step -> step.contains("super_read_only"))
+                .containsExactly(
+                        "db1: SET PERSIST_ONLY super_read_only = ON",
+                        "db2: SET PERSIST_ONLY super_read_only = ON",
+                        "db2: " + SettingPlanner.SET_SUPER_READ_ONLY);
+    }
+
+    @Test
+    void writesAddressesAsAServerPrintsThem() {
+        assertThat(Stream.of("2001:db8:0:0:1:0:0:0", "0:0:0:0:0:0:0:1", "fd00:0:0:0:0:0:0:7", "10.0.0.1")
+                        .map(address -> KnownHosts.text(InetAddress.ofLiteral(address))))
+                .containsExactly("2001:db8:0:0:1::", "::1", "fd00::7", "10.0.0.1");
     }
 
     /** It may be a former primary, on which a transaction would be errant. */
@@ -144,7 +193,8 @@ class PreparePlanTest {
     void persistsReadOnlyBeforeItMakesThePrimaryWritable() {
         Fleet fleet =
                 new Fleet(List.of(empty(server(1, "8.4.2", 0, 1, "read_only=ON")), empty(server(2, "8.4.2", 1, 0))));
-        Goal.Account account = new Goal.Account("q", Secret.of("x"), "Key", List.of(), Map.of());
+        Goal.Account account = new Goal.Account(
+                "q", Secret.of("x"), "Key", List.of("%"), new KnownHosts(List.of(), List.of()), Map.of());
         Goal goal = new Goal(
                 List.of(key(1), key(2)),
                 account,
@@ -155,7 +205,10 @@ class PreparePlanTest {
                 true,
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                MySqlSettings.Tls.DEFAULT,
+                Map.of(),
+                true);
 
         assertThat(steps(PreparationPlan.of(goal, fleet), "SET"))
                 .filteredOn(step -> step.contains("read_only"))
@@ -343,7 +396,7 @@ class PreparePlanTest {
                         "skip_networking=ON",
                         "origin.skip_networking=/etc/my.cnf"));
 
-        assertThat(plan.options.get(key(1))).containsEntry("bind_address", "*");
+        assertThat(plan.options.get(key(1))).containsEntry("bind_address", "127.0.0.1,::1,10.0.0.1");
         assertThat(plan.options.get(key(2)))
                 .as("a later file replaces the earlier one")
                 .containsEntry("bind_address", "*");

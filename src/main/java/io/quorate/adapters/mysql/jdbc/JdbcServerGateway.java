@@ -36,7 +36,9 @@ import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LoginObstacles;
 import io.quorate.model.Privileges;
+import io.quorate.model.StalePasswords;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -71,6 +73,7 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     final KnownProcess knownProcess = new KnownProcess();
     private InstanceReader reader;
     private final PasswordReader passwords = new PasswordReader(System::nanoTime);
+    private volatile Optional<TrialLogin> trialLogin = Optional.empty();
     private final Accounts accounts;
     final ReplicationCommands commands;
     final NetTimeoutOverride netTimeoutOverride;
@@ -130,6 +133,11 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         return settings.tls().allowsPlaintextPasswordsTo(source)
                 ? ReplicationCommands.Protection.PUBLIC_KEY
                 : ReplicationCommands.Protection.NONE;
+    }
+
+    /** Makes the probes report whether a new connection would work. */
+    void testNewLogins() {
+        trialLogin = Optional.of(new TrialLogin(guard));
     }
 
     /** @param condition tested before each probe */
@@ -244,7 +252,25 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
         registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
         knownProcess.accept(instance);
-        return instance;
+        LoginObstacles obstacles = new LoginObstacles(
+                obstacleForNode(instance, connection), passwords.replicaRefusal(), !connection.mayCarryPasswords());
+        return obstacles.isEmpty()
+                ? instance
+                : instance.withImpairments(instance.impairments().withLoginObstacles(obstacles));
+    }
+
+    /** No login is tried with a password that is known to be wrong, because failures can lock the account. */
+    private Optional<String> obstacleForNode(Instance server, ServerConnection connection) {
+        if (server.impairments()
+                .stalePasswords()
+                .filter(StalePasswords::isMonitoringStale)
+                .isPresent()) {
+            return Optional.of("Quorate's password is not its account's password on " + server.key());
+        }
+        return trialLogin.flatMap(trial -> passwords
+                .sessionAccount()
+                .flatMap(account -> trial.obstacle(
+                        server, connection.id(), List.of(account, accounts.forServer(key()), settings.tls()))));
     }
 
     /**

@@ -131,6 +131,7 @@ public final class JdbcServerGateways implements ServerGateways {
         JdbcServerGateway gateway = new JdbcServerGateway(
                 parts(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe())));
         gateway.rereadVariableNamesIf(() -> serversWithOutdatedVariableNames.remove(key));
+        gateway.testNewLogins();
         return gateway;
     }
 

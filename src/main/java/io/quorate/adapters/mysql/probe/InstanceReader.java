@@ -132,7 +132,8 @@ public final class InstanceReader {
                         applierWaitState,
                         probe.rows(ProbeQuery.PENDING_STOPS),
                         probe.commitStall().equals(Optional.of(CommitStall.BINARY_LOG)),
-                        System.nanoTime()));
+                        System.nanoTime()),
+                Optional.empty());
     }
 
     /**

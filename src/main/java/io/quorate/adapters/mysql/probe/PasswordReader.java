@@ -48,6 +48,8 @@ public final class PasswordReader {
     private Duration uptime = Duration.ZERO;
     private long readAt;
     private Optional<StalePasswords> result = Optional.empty();
+    private Optional<List<AccountPasswords>> sessionAccount = Optional.empty();
+    private Optional<String> replicaRefusal = Optional.empty();
 
     public PasswordReader(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -69,12 +71,14 @@ public final class PasswordReader {
             return result;
         }
         readAt = nanoTime.getAsLong();
+        sessionAccount = sessionAccount.or(() -> Optional.of(List.of()));
         Privileges privileges = new Privileges(probe.rows(ProbeQuery.GRANTS).stream()
                 .flatMap(row -> row.first().stream())
                 .toList());
         if (!privileges.allows(ServerGrant.PASSWORD_HASHES, probe.version())
                 || !privileges.allows(ServerGrant.MARIADB_PASSWORD_HASHES, probe.version())
                 || probe.version().isBinlogServer()) {
+            replicaRefusal = Optional.empty();
             result = Optional.empty();
             return result;
         }
@@ -87,6 +91,30 @@ public final class PasswordReader {
             }
         }
         return result;
+    }
+
+    /** The definition of the session's account; an empty list if it is gone or hidden. Absent before the first reading. */
+    public Optional<List<AccountPasswords>> sessionAccount() {
+        return sessionAccount;
+    }
+
+    /** Why this server, as a source, would refuse the login that its own channel uses. */
+    public Optional<String> replicaRefusal() {
+        return replicaRefusal;
+    }
+
+    private static Optional<String> refusalOf(String user, List<AccountPasswords> accounts, boolean lacksPassword) {
+        List<AccountPasswords> ofUser =
+                accounts.stream().filter(account -> account.user().equals(user)).toList();
+        if (ofUser.isEmpty()) {
+            return Optional.of("it has no account " + user);
+        }
+        if (ofUser.stream().allMatch(AccountPasswords::isBlocked)) {
+            return Optional.of("the account " + user + " is locked, or its password has expired");
+        }
+        return lacksPassword
+                ? Optional.of("neither the channels nor ReplicationPassword have the password of " + user)
+                : Optional.empty();
     }
 
     private StalePasswords compare(
@@ -118,7 +146,7 @@ public final class PasswordReader {
                                         && user(channel).equals(row.textOrEmpty("user_name"))))
                         .toList();
         // Remembered, because one comparison computes 5000 digests.
-        return comparison.get(
+        StalePasswords stale = comparison.get(
                 List.of(accounts, monitoring, replication, outlived, stored),
                 () -> new StalePasswords(
                         accounts.stream().anyMatch(own -> own.isOfSession() && refusesAll(own, monitoring)),
@@ -135,6 +163,19 @@ public final class PasswordReader {
                                                 Secret.of(row.textOrEmpty("user_password"))))
                                         .map(PasswordReader::name)
                                         .toList()));
+        sessionAccount = Optional.of(
+                accounts.stream().filter(AccountPasswords::isOfSession).toList());
+        boolean lacksFallback = replication.isEmpty() || stale.isReplicationStale();
+        replicaRefusal = channels.stream()
+                .filter(channel -> !user(channel).isEmpty())
+                .flatMap(channel ->
+                        refusalOf(
+                                user(channel),
+                                accounts,
+                                lacksFallback && stale.channels().contains(name(channel)))
+                                .stream())
+                .findFirst();
+        return stale;
     }
 
     private static boolean refusesAll(AccountPasswords own, List<Account> monitoring) {

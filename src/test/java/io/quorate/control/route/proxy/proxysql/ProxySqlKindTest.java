@@ -32,8 +32,7 @@ class ProxySqlKindTest {
         assertThat(definitions).singleElement().satisfies(definition -> {
             assertThat(definition.address()).isEqualTo("proxy1:6032");
             assertThat(definition.options())
-                    .isEqualTo(
-                            Map.of("user", "admin", "writerHostgroup", "10", "readerHostgroup", "20"));
+                    .isEqualTo(Map.of("user", "admin", "writerHostgroup", "10", "readerHostgroup", "20"));
             assertThat(definition.password().reveal()).isEqualTo("s3cret");
             assertThat(definition.toString()).doesNotContain("s3cret");
             assertThat(kind.check(definition)).isEmpty();

@@ -5,6 +5,7 @@ import io.quorate.control.act.recovery.plan.readiness.Warning.Kind;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LoginObstacles;
 import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.ReplicationChannel;
@@ -53,6 +54,15 @@ final class AssumptionWarnings {
                         Kind.UNANSWERED_QUERY,
                         server.key() + " did not answer the query for " + subject + ": " + error));
         checkServerId(server);
+        if (server.impairments()
+                .loginObstacles()
+                .filter(LoginObstacles::lacksTls)
+                .isPresent()) {
+            addWarning(
+                    Kind.REPLICATION_ACCOUNT,
+                    server.key() + " offers no TLS, so it gets no password: a failover works, but a takeover and the"
+                            + " rejoin of a former primary are refused; give it a certificate with quorate prepare");
+        }
         // Group Replication sets read_only itself, and neither semi-sync nor a failover by Quorate applies.
         if (server.group().isPresent() || server.isBinlogServer()) {
             return;

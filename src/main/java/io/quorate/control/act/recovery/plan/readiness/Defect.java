@@ -23,6 +23,7 @@ public record Defect(String sentence, String remedy) {
                 .flatMap(Member::instance)
                 .flatMap(primary -> ofCriticalDiagnosis(primary, snapshot)
                         .or(() -> ofPrimary(primary))
+                        .or(() -> LoginDefects.ofNodes(topology, snapshot.now()))
                         .or(() -> primaryForecast
                                 .successorForecast()
                                 .successor()
@@ -66,6 +67,7 @@ public record Defect(String sentence, String remedy) {
                 .flatMap(Member::instance)
                 .flatMap(server ->
                         ofClientRejection(server, successor + " would be promoted, but clients could not write to it"))
+                .or(() -> LoginDefects.ofReplicas(successor, snapshot.topology()))
                 .or(() -> ofProxies(successor, snapshot.topology()))
                 .or(() -> ReplicaHealth.findLastingStall(successor, snapshot)
                         .map(diagnosis -> new Defect(
