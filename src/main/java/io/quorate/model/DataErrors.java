@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public final class DataErrors {
 
-    /** The value is the error's number. The error's text is not stored, because it can contain row data. */
+    /** The value is the error's number. */
     public static final String TAG = "data-error";
 
     private static final Set<Integer> NUMBERS = Stream.of(

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * @param attempts the attempts that have not had a lasting effect
  * @param position a digest of what the replica had applied when the repair began
  * @param mayHaveStoppedThreads whether an unfinished repair, and not an operator, may have stopped the threads
- * @param reason why the repair waits or has failed; never the text of a replication error, which can hold row data
+ * @param reason why the repair waits or has failed
  */
 public record RepairProgress(
         Problem problem, State state, int attempts, String position, boolean mayHaveStoppedThreads, String reason) {

@@ -381,7 +381,6 @@ final class ServerRules {
         Optional<ReplicationError> error = Stream.of(channel.sqlError(), channel.ioError())
                 .filter(ReplicationError::isPresent)
                 .findFirst();
-        // The text of the error is left out: it can contain row data, which must not be sent to alert receivers.
         String message = error.map(found -> "Replication on " + key + " fails with error " + found.number())
                 .orElse("Replica " + key + " is not replicating");
         FindingAction action = error.map(found -> found.isAccessDenied()

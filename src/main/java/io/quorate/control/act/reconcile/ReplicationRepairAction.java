@@ -107,7 +107,7 @@ final class ReplicationRepairAction {
         return report instanceof OperationReport.FinishedRun run && run.isDone();
     }
 
-    /** Leaves out the step's error, which can hold row data. The operation has written it to the log file. */
+    /** Leaves out the step's error, which the operation has written to the log file. */
     private static String failedStep(OperationReport report) {
         if (!(report instanceof OperationReport.FinishedRun run)) {
             return " early; see the log file";

@@ -116,7 +116,7 @@ record RouteRules(Topology cluster, RecoveryHistory recoveries, Duration maxLag,
         return cluster.members().stream()
                 .filter(member -> member.isReplica()
                         && wasProbed(member)
-                        && !route.readers().isEmpty())
+                        && (!route.readers().isEmpty() || check.isWithdrawn(member)))
                 .map(Member::key)
                 .filter(key ->
                         !route.readers().contains(key) && !route.primary().equals(Optional.of(key)))

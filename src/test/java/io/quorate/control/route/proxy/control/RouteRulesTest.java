@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.model.Topologies;
+import io.quorate.model.proxies.ProxyRoute;
 import io.quorate.model.proxies.ProxyState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +44,18 @@ class RouteRulesTest {
         assertThat(rules.route(current, Optional.empty(), false).readers())
                 .extracting(reader -> reader.host())
                 .containsExactly(readers.split(" "));
+    }
+
+    @Test
+    void withoutAnyReaderOnlyAReplicaWithWrongRowsLosesItsConnections() {
+        RouteRules rules = new RouteRules(
+                Topologies.parse("a refused\n+ b io-error tag=data-error=1062\n+ c io-error"),
+                RecoveryHistory.EMPTY,
+                Duration.ofSeconds(10),
+                Topologies.NOW);
+
+        assertThat(rules.unfitReplicas(new ProxyRoute(Optional.empty(), List.of())))
+                .containsExactly(key("b"));
     }
 
     @ParameterizedTest
