@@ -47,8 +47,9 @@ final class ApiCommand {
         try {
             Answer response = requests.execute(command, client);
             print(responseText.lines(command, response));
-            if (!output.isLegacySyntax()
-                    && PARTIAL_FAILURE.matcher(response.message()).find()) {
+            boolean hasPartlyFailed =
+                    PARTIAL_FAILURE.matcher(response.message()).find();
+            if (hasPartlyFailed && !output.isLegacySyntax()) {
                 terminal.err().println(TerminalText.escapeSingleLine(response.message()));
             }
             for (JsonNode warning : response.document().path("Warnings")) {
@@ -63,6 +64,9 @@ final class ApiCommand {
             }
             if (command.format().equals("sql")) {
                 return printRemainingPages(command, client, response);
+            }
+            if ((hasPartlyFailed || response.document().has("Warnings")) && !output.isLegacySyntax()) {
+                return CommandResult.EXIT_INCOMPLETE;
             }
             return command.format().equals("readiness") && !ReadinessText.isReady(response.value()) ? 1 : 0;
         } catch (QuorateException.Refused refused) {

@@ -33,9 +33,11 @@ record DeclarationCommands(CommandArguments arguments, OutputMode mode, Style st
         printWarnings(export);
         String text = export.path("text").asText();
         // A redirected file must stay exactly as it is, or applying it would change the escaped values.
-        return CommandResult.success((terminal.isInteractive() ? TerminalText.escapeMultiLine(text) : text)
-                .lines()
-                .toList());
+        return new CommandResult(
+                (terminal.isInteractive() ? TerminalText.escapeMultiLine(text) : text)
+                        .lines()
+                        .toList(),
+                export.path("warnings").isEmpty() ? 0 : CommandResult.EXIT_INCOMPLETE);
     }
 
     CommandResult apply(QuorateClient client) {

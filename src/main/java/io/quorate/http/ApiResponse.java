@@ -15,6 +15,7 @@ import io.quorate.service.api.v1.Envelope;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
@@ -62,7 +63,12 @@ public final class ApiResponse {
      * API v1's envelope ({@code Code}, {@code Message} and {@code Details}) with the code {@code OK} and status 200.
      */
     public static ApiResponse ok(String message, Json.Body details) {
-        return withoutEnvelope(Envelope.ok(message, details)).withMessage(message);
+        return ok(message, List.of(), details);
+    }
+
+    /** @param warnings each names a part of the request that had no effect */
+    public static ApiResponse ok(String message, List<String> warnings, Json.Body details) {
+        return withoutEnvelope(Envelope.ok(message, warnings, details)).withMessage(message);
     }
 
     /** The envelope with {@code ERROR} and status 500, the only error status that orchestrator's clients know. */

@@ -50,13 +50,7 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
 
     /** Warns if Quorate does not monitor the server, because its name is then probably mistyped. */
     public List<String> warnings(InstanceKey key) {
-        boolean isMonitored = fleet.view().clusterOf(key).isPresent()
-                || fleet.state().fleet().known().contains(key);
-        return isMonitored
-                ? List.of()
-                : List.of("Quorate does not monitor " + key
-                        + ", so this downtime has no effect until that server is discovered. Check the host name and"
-                        + " the port.");
+        return fleet.warningsIfUnknown(key);
     }
 
     public CompletionStage<ReplicatedState> end(Requester requester, InstanceKey key) {

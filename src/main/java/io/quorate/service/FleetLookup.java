@@ -141,6 +141,14 @@ public record FleetLookup(Ports ports, int defaultPort, HostMatch match) {
         return resolveKey(text).thenApply(this::requireKnownServer);
     }
 
+    /** For a change that is stored even for a server that is not monitored. Its name is then probably mistyped. */
+    public List<String> warningsIfUnknown(InstanceKey key) {
+        return view().clusterOf(key).isPresent() || state().fleet().known().contains(key)
+                ? List.of()
+                : List.of("Quorate does not monitor " + key + ", so this change has no effect until that server is"
+                        + " discovered. Check the host name and the port.");
+    }
+
     public KnownServer requireKnownServer(InstanceKey key) {
         return view().clusterOf(key)
                 .flatMap(cluster -> cluster.member(key).map(member -> new KnownServer(cluster, member)))

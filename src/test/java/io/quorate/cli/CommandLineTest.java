@@ -255,7 +255,7 @@ class CommandLineTest {
     void subcommandReportsReplicasThatWereNotMoved() {
         String message = "Relocated 1 replicas of db1:3306 below db2:3306; 1 errors: [db3:3306: it's too late]";
         node.answer("relocate-replicas/db1/3306/db2/3306", Reply.ok(message, "[" + SampleNode.key("db4") + "]"));
-        assertThat(run("relocate-replicas", "db1", "db2")).isZero();
+        assertThat(run("relocate-replicas", "db1", "db2")).isEqualTo(3);
         assertThat(terminal.stdout()).isEqualTo("db4:3306");
         assertThat(terminal.stderr()).isEqualTo(message);
         terminal = RecordedTerminal.nonInteractive();

@@ -93,7 +93,10 @@ class DeclarationCommandsTest {
     @ValueSource(strings = {"text", "json"})
     void anExportAppliesWithoutChanges(String output) throws IOException {
         assertThat(run("apply", write(FILE, StandardCharsets.UTF_8))).isZero();
-        assertThat(run("export", "--output", output)).isZero();
+        assertThat(run("export"))
+                .as("the second cluster has no ID yet, and is omitted")
+                .isEqualTo(3);
+        assertThat(run("export", "shop", "--output", output)).isZero();
         assertThat(terminal.stdout()).contains("Jürgen").startsWith(output.equals("json") ? "{" : "clusters:");
 
         assertThat(run("apply", write(terminal.rawStdout(), StandardCharsets.UTF_8), "--output", "json"))

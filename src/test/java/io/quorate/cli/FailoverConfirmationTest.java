@@ -117,6 +117,6 @@ class FailoverConfirmationTest {
                 {"Code":"OK","Details":{"Hostname":"typo","Port":3306},"Warnings":["typo:3306 is not monitored"]}""");
 
         assertThat(client.run("begin-downtime typo -r x"))
-                .isEqualTo(new Result(0, "typo:3306", "Warning: typo:3306 is not monitored"));
+                .isEqualTo(new Result(3, "typo:3306", "Warning: typo:3306 is not monitored"));
     }
 }

@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
                 "Imports the state of orchestrator or ham4db into the running node at --url. Never changes the source, and can be repeated.")
 public final class ImportCommand implements Callable<Integer> {
 
+    private static final int EXIT_INCOMPLETE = 3;
     private static final String ROW_FORMAT = "%-16s %9s %10s %8s %8s%n";
 
     @Spec
@@ -98,7 +99,7 @@ public final class ImportCommand implements Callable<Integer> {
         try {
             JsonNode response =
                     node.post("/imports?dryRun=" + isDryRun + "&replace=" + replace, DocumentCodec.toBytes(request));
-            print(request, DocumentCodec.read(DocumentCodec.toBytes(response), ImportReport.class));
+            return print(request, DocumentCodec.read(DocumentCodec.toBytes(response), ImportReport.class));
         } catch (IOException e) {
             if (!isDryRun || !(e.getCause() instanceof ConnectException)) {
                 throw e;
@@ -106,15 +107,15 @@ public final class ImportCommand implements Callable<Integer> {
             spec.commandLine()
                     .getErr()
                     .println("warning: no node is running at " + node.baseUrl() + "; assuming an empty store");
-            print(
+            return print(
                     request,
                     ImportPlan.of(request, replace, ReplicatedState.EMPTY, settings, Instant.now())
                             .report());
         }
-        return 0;
     }
 
-    private void print(ImportRequest request, ImportReport report) {
+    /** Returns the exit code. */
+    private int print(ImportRequest request, ImportReport report) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 (isDryRun ? "Dry run; would import from " : "Imported from ") + Printable.escapeLine(request.source()));
@@ -130,5 +131,6 @@ public final class ImportCommand implements Callable<Integer> {
         out.println("Global recovery switch: " + (report.recoveriesDisabled() ? "disabled" : "enabled"));
         report.warnings().forEach(warning -> out.println("warning: " + Printable.escapeLine(warning)));
         out.flush();
+        return report.isComplete() ? 0 : EXIT_INCOMPLETE;
     }
 }

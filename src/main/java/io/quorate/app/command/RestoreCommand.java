@@ -24,6 +24,8 @@ import picocli.CommandLine.Spec;
         description = "Restores a backup into a running node. By default it only adds what is missing.")
 public final class RestoreCommand implements Callable<Integer> {
 
+    private static final int EXIT_INCOMPLETE = 3;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
@@ -65,7 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
             out.println("Differs from the backup but was kept (see --replace): " + formatCounts(report.path("kept")));
         }
         report.path("warnings").forEach(warning -> out.println("Warning: " + Printable.escapeLine(warning.asText())));
-        return 0;
+        return report.path("isComplete").asBoolean(true) ? 0 : EXIT_INCOMPLETE;
     }
 
     private static String formatCounts(JsonNode countsByKind) {

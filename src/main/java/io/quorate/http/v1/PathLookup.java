@@ -151,8 +151,9 @@ public record PathLookup(FleetLookup fleet) {
             Function<InstanceKey, CompletionStage<?>> action,
             Function<InstanceKey, String> message) {
         return key(request)
-                .thenCompose(key ->
-                        action.apply(key).thenApply(done -> ApiResponse.ok(message.apply(key), KeyJson.of(key))));
+                .thenCompose(key -> action.apply(key)
+                        .thenApply(done ->
+                                ApiResponse.ok(message.apply(key), fleet.warningsIfUnknown(key), KeyJson.of(key))));
     }
 
     /** The instance in a path, and the target if the path has one. */

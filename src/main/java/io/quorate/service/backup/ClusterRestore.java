@@ -101,7 +101,7 @@ final class ClusterRestore {
 
     private void addCluster(String savedName, ClusterRegistry.Entry savedCluster, String name) {
         if (!restoredNames.add(name)) {
-            plan.warn("The cluster " + savedName + " is now part of " + name
+            plan.omit("The cluster " + savedName + " is now part of " + name
                     + "; its alias, policy and downtime are not restored");
             return;
         }
@@ -152,7 +152,7 @@ final class ClusterRestore {
                                 .getOrDefault(other.getKey(), other.getValue().alias())
                                 .equals(alias));
         if (isTaken) {
-            plan.warn("The alias " + alias + " of " + name + " is not restored, because another cluster has it now");
+            plan.omit("The alias " + alias + " of " + name + " is not restored, because another cluster has it now");
         } else if (!plan.entriesToWrite("aliases", Map.of(name, alias), overrides)
                 .isEmpty()) {
             plan.add(new MetadataChange.SetAliasOverride(name, alias));

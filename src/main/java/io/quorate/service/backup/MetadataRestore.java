@@ -79,7 +79,7 @@ record MetadataRestore(RestorePlan plan) {
                     (key, rule) -> new MetadataChange.SetPermanentRule(key, Optional.of(rule)),
                     key -> new MetadataChange.SetPermanentRule(key, Optional.empty()));
         } else if (!savedRules.isEmpty()) {
-            plan.warn("Permanent promotion rules are not restored, because not every node supports log format 5;"
+            plan.omit("Permanent promotion rules are not restored, because not every node supports log format 5;"
                     + " finish the upgrade and restore again");
         }
     }

@@ -108,7 +108,7 @@ public record Restore(
             history.addFences();
             history.addRecoveries();
         } else {
-            plan.warn(
+            plan.omit(
                     "Recoveries and fences are not restored, because not every node supports log format 3; finish the upgrade and restore again");
         }
 
@@ -148,7 +148,7 @@ public record Restore(
             missing.forEach(discard -> plan.add(new DiscardChange.RecordDiscard(discard)));
             plan.countRestored("discards", missing.size());
         } else if (!missing.isEmpty()) {
-            plan.warn(
+            plan.omit(
                     "The records of discarded transactions are not restored, because not every node supports log format 8;"
                             + " finish the upgrade and restore again");
         }

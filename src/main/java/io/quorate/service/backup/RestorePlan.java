@@ -34,6 +34,7 @@ final class RestorePlan {
     private final Map<String, Integer> removedCounts = new TreeMap<>();
     private final Map<String, Integer> unchangedCounts = new TreeMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean isComplete = true;
 
     RestorePlan(Backup backup, ReplicatedState currentState, boolean isReplaceMode, Instant now) {
         this.savedState = backup.state();
@@ -55,6 +56,12 @@ final class RestorePlan {
 
     void warn(String warning) {
         warnings.add(warning);
+    }
+
+    /** Reports an entry that a restore normally writes, and that this one cannot. */
+    void omit(String warning) {
+        isComplete = false;
+        warn(warning);
     }
 
     /** Adds a change for each entry to write and to remove. */
@@ -131,6 +138,6 @@ final class RestorePlan {
     }
 
     RestoreDocument report() {
-        return new RestoreDocument(takenAt, restoredCounts, removedCounts, unchangedCounts, warnings);
+        return new RestoreDocument(takenAt, restoredCounts, removedCounts, unchangedCounts, warnings, isComplete);
     }
 }

@@ -43,6 +43,7 @@ final class ImportDraft {
     private final List<Change> batch = new ArrayList<>();
     private final Map<Map.Entry<Kind, Result>, Integer> counts = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean isComplete = true;
     private ReplicatedState state;
 
     ImportDraft(ReplicatedState state) {
@@ -82,6 +83,12 @@ final class ImportDraft {
         warn(warning);
     }
 
+    /** Skips an entry that is neither expired nor overruled by a stored entry. */
+    void refuse(Kind kind, String warning) {
+        isComplete = false;
+        skip(kind, warning);
+    }
+
     ImportPlan finish() {
         endBatch();
         List<ImportReport.ImportCount> rows = Stream.of(Kind.values())
@@ -92,7 +99,8 @@ final class ImportDraft {
                         total(kind, Result.SKIPPED),
                         total(kind, Result.REMOVED)))
                 .toList();
-        return new ImportPlan(batches, new ImportReport(rows, state.recoveries().areRecoveriesDisabled(), warnings));
+        return new ImportPlan(
+                batches, new ImportReport(rows, state.recoveries().areRecoveriesDisabled(), warnings, isComplete));
     }
 
     private int total(Kind kind, Result result) {

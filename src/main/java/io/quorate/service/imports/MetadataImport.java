@@ -86,7 +86,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         }
         // Orchestrator also sets lost-in-recovery, and its replaced primaries must stay marked after the import.
         if (downtime.isSetByJob()) {
-            draft.skip(
+            draft.refuse(
                     Kind.DOWNTIMES, "The downtime of " + key + " was not imported: Quorate uses its reason for jobs");
             return;
         }
@@ -163,7 +163,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         Change change = new MetadataChange.PutTag(key, requireValidName("tag", tag.name()), value);
         Optional<String> refusal = new ReservedState(draft.state()).refusal(change);
         if (refusal.isPresent()) {
-            draft.skip(Kind.TAGS, "A tag was not imported: " + refusal.get());
+            draft.refuse(Kind.TAGS, "A tag was not imported: " + refusal.get());
             return;
         }
         merge(
@@ -205,7 +205,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 .map(primary -> metadata().downtimes().get(primary))
                 .filter(Downtime::isLostInRecovery)
                 .isPresent()) {
-            draft.skip(
+            draft.refuse(
                     Kind.ALIASES,
                     "The alias " + alias + " was not set for " + cluster
                             + ", which was lost in a recovery; check that the current primary has it");
@@ -222,7 +222,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 .map(Map.Entry::getKey)
                 .findFirst();
         if (aliasOwner.isPresent()) {
-            draft.skip(
+            draft.refuse(
                     Kind.ALIASES,
                     "The alias " + alias + " was not set for " + cluster + ": it belongs to " + aliasOwner.get());
             return;

@@ -10,6 +10,7 @@ import io.quorate.http.v1.PathLookup;
 import io.quorate.service.Acknowledgements;
 import io.quorate.service.api.Json;
 import io.quorate.service.api.v1.KeyJson;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Acknowledges recoveries, so that they no longer block the next recovery. */
@@ -45,7 +46,10 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
         return lookup.key(request)
                 .thenCompose(key -> acknowledgements
                         .acknowledgeInstance(request, key, requiredNote(request))
-                        .thenApply(count -> ApiResponse.ok(message(request, count, key.toString()), KeyJson.of(key))));
+                        .thenApply(count -> ApiResponse.ok(
+                                message(request, count, key.toString()),
+                                count == 0 ? lookup.fleet().warningsIfUnknown(key) : List.of(),
+                                KeyJson.of(key))));
     }
 
     private CompletionStage<ApiResponse> acknowledgeAll(ApiRequest request) {
@@ -55,9 +59,17 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
     }
 
     private CompletionStage<ApiResponse> acknowledgeById(ApiRequest request, String id) {
+        List<String> warnings = lookup.fleet()
+                .state()
+                .recoveries()
+                .byUidOrNumber(id)
+                .map(recovery ->
+                        recovery.isRunning() ? List.of("Recovery " + id + " is still running") : List.<String>of())
+                .orElse(List.of("No recovery has the number or UID '" + id + "'"));
         return acknowledgements
                 .acknowledgeIfPresent(request, id, requiredNote(request))
-                .thenApply(count -> ApiResponse.ok(message(request, count), Json.string(id)));
+                .thenApply(count ->
+                        ApiResponse.ok(message(request, count), count == 0 ? warnings : List.of(), Json.string(id)));
     }
 
     private Acknowledgements.Note requiredNote(ApiRequest request) {

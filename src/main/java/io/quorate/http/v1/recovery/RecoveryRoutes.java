@@ -8,6 +8,7 @@ import io.quorate.http.HttpSettings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.PathLookup;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.service.Failures;
 import io.quorate.service.Recoveries;
 import io.quorate.service.Rejected;
@@ -15,6 +16,7 @@ import io.quorate.service.api.Json;
 import io.quorate.service.api.v1.KeyJson;
 import io.quorate.service.api.v2.ProblemCode;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,9 +92,19 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
                         KeyJson.of(failedServer));
             }
             return outcome.promoted()
-                    .map(key -> ApiResponse.ok(outcome.message(), KeyJson.of(key)))
+                    .map(key ->
+                            ApiResponse.ok(outcome.message(), warningsOfLatestRecovery(failedServer), KeyJson.of(key)))
                     .orElseGet(() -> ApiResponse.error(outcome.message(), KeyJson.of(failedServer)));
         });
+    }
+
+    private List<String> warningsOfLatestRecovery(InstanceKey failedServer) {
+        return lookup.fleet().state().recoveries().recoveries().stream()
+                .filter(recovery -> recovery.failure().key().equals(failedServer))
+                .max(Comparator.comparingLong(RecoveryRecord::id))
+                .flatMap(RecoveryRecord::result)
+                .map(TakeoverRoutes::warnings)
+                .orElse(List.of());
     }
 
     private CompletionStage<ApiResponse> setRecoveriesDisabled(ApiRequest request, boolean disabled) {

@@ -18,6 +18,7 @@ import io.quorate.service.port.TakeoverCommands.Interrupted;
 import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.TakeoverOutcome;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -107,10 +108,18 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         return result.successor()
                 .map(key -> ApiResponse.ok(
                         command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; errors: " + errors),
+                        warnings(result),
                         recoveryJson(endedTakeover.uid())))
                 .orElseGet(() -> ApiResponse.error(
                         command + ": no successor promoted: Recovery attempted yet no replica promoted: " + errors,
                         recoveryJson(endedTakeover.uid())));
+    }
+
+    /** What a recovery that has promoted a server has left undone. */
+    static List<String> warnings(RecoveryRecord.Result result) {
+        return result.lostReplicas().stream()
+                .map(replica -> replica + " was not repointed to the successor")
+                .toList();
     }
 
     private Json.Body recoveryJson(String uid) {

@@ -143,7 +143,12 @@ public record ClusterRoutes(
         String message = alias.isEmpty()
                 ? "Cluster " + name + " has no alias override now; the detected alias applies"
                 : "Cluster " + name + " now has alias '" + alias + "'";
-        return clusters.setAlias(request, name, alias).thenApply(state -> ApiResponse.ok(message, Json.nullValue()));
+        List<String> warnings = lookup.findCluster(request, name).isPresent()
+                ? List.of()
+                : List.of(
+                        "Quorate knows no cluster " + name + ", so this change has no effect until one is discovered");
+        return clusters.setAlias(request, name, alias)
+                .thenApply(state -> ApiResponse.ok(message, warnings, Json.nullValue()));
     }
 
     private ApiResponse primaries(ApiRequest request) {

@@ -14,7 +14,6 @@ import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.Rejected;
 import io.quorate.service.api.Json;
-import io.quorate.service.api.v1.Envelope;
 import io.quorate.service.api.v1.KeyJson;
 import io.quorate.service.api.v1.MaintenanceJson;
 import java.time.Duration;
@@ -48,9 +47,7 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
                 .thenApply(downtime -> {
                     request.audit("until", WallTime.text(downtime.ends()));
                     String message = "Downtime begun: " + downtime.key() + " until " + WallTime.text(downtime.ends());
-                    return ApiResponse.withoutEnvelope(Envelope.ok(
-                                    message, downtimes.warnings(downtime.key()), KeyJson.of(downtime.key())))
-                            .withMessage(message);
+                    return ApiResponse.ok(message, downtimes.warnings(downtime.key()), KeyJson.of(downtime.key()));
                 });
     }
 

@@ -51,7 +51,11 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
         boolean fuzzy = settings.registration().allowsFuzzyPoolHostnames();
         return pools.submit(request, pool, names, name -> lookup.parseAndResolve(name, fuzzy))
                 .thenApply(submittedPool -> ApiResponse.ok(
-                        "Pool " + pool + " has " + submittedPool.members().size() + " instances", Json.string(pool)));
+                        "Pool " + pool + " has " + submittedPool.members().size() + " instances",
+                        submittedPool.members().stream()
+                                .flatMap(key -> lookup.fleet().warningsIfUnknown(key).stream())
+                                .toList(),
+                        Json.string(pool)));
     }
 
     private Stream<Map.Entry<String, Pool>> pools(ApiRequest request) {

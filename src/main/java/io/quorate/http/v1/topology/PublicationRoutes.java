@@ -28,6 +28,9 @@ public record PublicationRoutes(PathLookup lookup, Publication publication) {
                 .publish(request, clusters)
                 .thenApply(result -> ApiResponse.ok(
                         "Submitted " + result.primaryCount() + " masters",
+                        request.hasPathParameter("clusterHint") && result.primaryCount() == 0
+                                ? List.of("The cluster has no reachable, writable primary, so nothing was published")
+                                : List.of(),
                         Json.arrayOrNull(result.pairs().entrySet(), RegistrationJson::writeKeyValuePair)));
     }
 }

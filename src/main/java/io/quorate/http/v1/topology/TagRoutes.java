@@ -66,7 +66,9 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
     }
 
     private CompletionStage<ApiResponse> remove(ApiRequest request, TagSelector tag) {
-        return lookup.key(request).thenCompose(key -> untag(request, tag, key::equals));
+        return lookup.key(request)
+                .thenCompose(
+                        key -> untag(request, tag, key::equals, lookup.fleet().warningsIfUnknown(key)));
     }
 
     private CompletionStage<ApiResponse> removeEverywhere(ApiRequest request, TagSelector tag) {
@@ -75,7 +77,7 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
                     "Untag: either indicate an instance or a tag value; untag-all needs a tag with its value, as name=value; got '"
                             + tag + "'");
         }
-        return untag(request, tag, key -> true);
+        return untag(request, tag, _ -> true, List.of());
     }
 
     private ApiResponse listTaggedInstances(ApiRequest request) {
@@ -85,9 +87,12 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
         return ApiResponse.withoutEnvelope(Json.array(tags.matching(selectors), KeyJson::write));
     }
 
-    private CompletionStage<ApiResponse> untag(ApiRequest request, TagSelector tag, Predicate<InstanceKey> scope) {
+    private CompletionStage<ApiResponse> untag(
+            ApiRequest request, TagSelector tag, Predicate<InstanceKey> scope, List<String> warnings) {
         return tags.removeMatching(request, tag, scope)
                 .thenApply(keys -> ApiResponse.ok(
-                        tag + " removed from " + keys.size() + " instances", Json.array(keys, KeyJson::write)));
+                        tag + " removed from " + keys.size() + " instances",
+                        warnings,
+                        Json.array(keys, KeyJson::write)));
     }
 }

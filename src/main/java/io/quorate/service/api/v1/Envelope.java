@@ -13,7 +13,10 @@ public final class Envelope {
         return ok(message, List.of(), details);
     }
 
-    /** Adds the field {@code Warnings}, which orchestrator does not have, unless the list is empty. */
+    /**
+     * Adds the field {@code Warnings}, which orchestrator does not have, unless the list is empty. A warning says that the
+     * request did not have its whole effect, and makes the command-line client exit with an error.
+     */
     public static Json.Body ok(String message, List<String> warnings, Json.Body details) {
         return envelope("OK", message, warnings, details);
     }

@@ -10,7 +10,10 @@ public record ImportReport(
         @ApiDoc("Whether automatic recoveries are globally disabled after the import.")
         boolean recoveriesDisabled,
 
-        List<String> warnings) {
+        List<String> warnings,
+
+        @ApiDoc("False if an alias, a tag or a downtime was refused.")
+        boolean isComplete) {
 
     @ApiDoc("The entries of one kind.")
     public record ImportCount(

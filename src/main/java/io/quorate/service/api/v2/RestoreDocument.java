@@ -15,4 +15,7 @@ public record RestoreDocument(
         @ApiDoc("Entries that differ from the backup and were left as they are.")
         Map<String, Integer> kept,
 
-        @ApiDoc("What was not restored, and what to check.") List<String> warnings) {}
+        @ApiDoc("What was not restored, and what to check.") List<String> warnings,
+
+        @ApiDoc("False if an entry that a restore normally writes could not be written.")
+        boolean isComplete) {}
