@@ -71,9 +71,6 @@ public final class ClientMain {
 
     /** Adds the remedy to the errors for which only the command line knows it. */
     static String errorMessage(RuntimeException error) {
-        if (error instanceof QuorateException.Refused && OldNodes.isUnknownPath(error)) {
-            return error.getMessage() + "; the node may be older than this client";
-        }
         boolean needsCredentials = error instanceof QuorateException.NotAllowed refusal && refusal.status() == 401;
         return error.getMessage() + (needsCredentials ? "\n" + ConnectionOptions.CREDENTIALS_HINT : "");
     }

@@ -61,9 +61,9 @@ final class FailoverConfirmation {
                             .map(FailoverConfirmation::notice)
                             .toList();
         } catch (QuorateException e) {
-            // An older node cannot tell, and wrong credentials make the command itself fail.
+            // Wrong credentials make the command itself fail.
             boolean isUnauthenticated = e instanceof QuorateException.NotAllowed refusal && refusal.status() != 403;
-            notices = !asks || isUnauthenticated || OldNodes.isUnknownPath(e)
+            notices = !asks || isUnauthenticated
                     ? List.of()
                     : List.of("Cannot check whether this starts a failover: " + e.getMessage());
         }

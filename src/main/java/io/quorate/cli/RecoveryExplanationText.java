@@ -65,10 +65,7 @@ final class RecoveryExplanationText {
 
     private List<String> verdictLines(JsonNode explanation, String cluster) {
         Verdict verdict = Verdict.of(explanation);
-        if (!verdict.isKnown()) {
-            return Paragraph.lines("", "The health of " + cluster + " is unknown: " + Verdict.OLD_NODE);
-        }
-        return verdict.findings().isEmpty()
+        return verdict.isKnown() && verdict.findings().isEmpty()
                 ? List.of(style.paint("Quorate finds no problem in " + cluster, Tone.GOOD))
                 : new FindingsText(style, now).lines(verdict.findings());
     }

@@ -252,7 +252,7 @@ final class Tables {
     }
 
     /**
-     * An older node sends no label. The operator's command is then preferred to the analysis code, because the primary
+     * A recovery that began between the two reads has no label. The operator's command is then preferred to the analysis code, because the primary
      * may have been healthy.
      */
     private static String recoveryReason(JsonNode recovery) {

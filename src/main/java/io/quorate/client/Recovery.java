@@ -46,7 +46,7 @@ public record Recovery(
      */
     public record Cost(String verdict, String reason, String summary, Optional<String> transactions) {}
 
-    /** Empty while the recovery runs, and if the node is too old to state a cost. */
+    /** Empty while the recovery runs, and if its record has no cost. */
     public Optional<Cost> cost() {
         return Optional.of(document.path("Cost"))
                 .filter(JsonNode::isObject)

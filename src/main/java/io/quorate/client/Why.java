@@ -27,7 +27,7 @@ public record Why(
         failures = List.copyOf(failures);
     }
 
-    /** The findings of the cluster and of Quorate itself, worst first. Also empty if the node is too old to report findings. */
+    /** The findings of the cluster and of Quorate itself, worst first. */
     public List<Finding> findings() {
         return Fields.list(document.path("findings"), Finding::of);
     }

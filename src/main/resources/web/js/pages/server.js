@@ -43,7 +43,7 @@ export function serversPage(state, actions) {
             ["Source", (row) => serverLink(row.source)],
             ["Lag", (row) => row.lagSeconds !== null && seconds(row.lagSeconds)],
             ["Version", (row) => row.server?.version],
-            ["Data center", (row) => row.place.dataCenter],
+            ["Data center", (row) => row.location.dataCenter],
         ]),
     );
 }
@@ -83,7 +83,7 @@ export function serverPage(state, actions) {
 
 /** @type {(instance: Json, condition: View) => View} */
 function overview(instance, condition) {
-    const { notes, place, reach } = instance;
+    const { notes, location, reach } = instance;
     /** @param {Json} period */
     const note = (period) =>
         period && [`${reasonText(period)} (${period.owner}), until `, time(period.until) ?? "ended"];
@@ -95,7 +95,7 @@ function overview(instance, condition) {
         ["Replicas", serverLinks(instance.replicas)],
         ["Last seen", time(reach.lastSeen)],
         ["Failing since", time(reach.failingSince)],
-        ["Location", [place.dataCenter, place.region, place.environment].filter(Boolean).join(", ")],
+        ["Location", [location.dataCenter, location.region, location.environment].filter(Boolean).join(", ")],
         ["Promotion rule", instance.promotionRule],
         ["Downtime", note(notes.downtime)],
         ["Cluster downtime", note(notes.clusterDowntime)],

@@ -8,7 +8,6 @@ const VOTES = {
     failed: ["failing", "Cannot reach it"],
     reached: ["ok", "Reaches it"],
     pending: ["unknown", "Pending"],
-    unsupported: ["unknown", "Cannot vote"],
 };
 
 /** @param {Json} tally */
@@ -22,7 +21,7 @@ export function tallyView({ instance, verdict, overdue, summary, votes }) {
                 ["Node", (vote) => vote.node],
                 ["Data center", (vote) => vote.dataCenter],
                 ["Vote", (vote) => status(...(VOTES[vote.state] ?? ["unknown", "Unknown"]))],
-                ["Counted", (vote) => (vote.counts ? "yes" : "no")],
+                ["Counted", (vote) => (vote.isCounted ? "yes" : "no")],
                 ["Detail", (vote) => vote.detail],
             ],
             votes,

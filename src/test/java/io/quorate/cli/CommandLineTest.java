@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Test;
 class CommandLineTest {
 
     private static final String CLUSTER_JSON = """
-        {"name":"db1:3306","alias":"shop","health":"degraded","diagnoses":[{"code":"NoProblem","server":"db3:3306",
-         "severity":"warning","description":"The replica lags","action":"nothing","refusal":"recoveries are disabled",
-         "warnings":["no replica could be promoted"]}],"members":[
+        {"name":"db1:3306","alias":"shop","severity":"ok","findings":[],"members":[
          {"key":"db1:3306","isReachable":true,"isReadOnly":false,"version":"8.0.31","flavor":"MySQL"},
          {"key":"db2:3306","source":"db1:3306","isReachable":true,"isReadOnly":true,"version":"8.0.31","lagSeconds":0,
           "isReplicating":true,"hasErrantGtids":true,"dataCenter":"dc1","promotionRule":"prefer"},
@@ -289,21 +287,17 @@ class CommandLineTest {
     }
 
     @Test
-    void drawsTheTopologyTreeOfAnOlderNodeWithItsDiagnoses() {
+    void drawsTheTopologyTree() {
         node.answer("v2/cluster/shop", CLUSTER_JSON);
         assertThat(run("topology", "shop")).isZero();
         assertThat(terminal.stdout()).isEqualTo("""
-            shop (db1:3306)  health unknown
+            shop (db1:3306)  healthy
             db1:3306        ok  8.0.31  writable
             ├─ db2:3306     ok  8.0.31  read-only  lag 0 s  errant GTIDs  dc1  prefer
             │  └─ db3:3306  unreachable  version unknown  mode unknown  lag unknown  downtime (me: disk)
             │       connection refused
             └─ db4:3306     not replicating  MariaDB 11.4.5  read-only  lag 99 s
-                 Duplicate entry
-
-            NoProblem  db3:3306  The replica lags
-              no replica could be promoted
-              not recovered: recoveries are disabled\
+                 Duplicate entry\
             """);
     }
 

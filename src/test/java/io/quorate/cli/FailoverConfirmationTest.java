@@ -104,14 +104,6 @@ class FailoverConfirmationTest {
     }
 
     @Test
-    void doesNotAskIfTheNodeIsTooOldToTell() {
-        client.node.answer("v2/pending-failovers", ScriptedClient.UNKNOWN_PATH);
-
-        assertThat(client.run(RecordedTerminal.answering("n"), "enable-global-recoveries"))
-                .isEqualTo(new Result(0, "enabled", ""));
-    }
-
-    @Test
     void aDowntimeWarningGoesToStandardError() {
         client.node.answer("begin-downtime/typo/3306/somebody/x/10m", """
                 {"Code":"OK","Details":{"Hostname":"typo","Port":3306},"Warnings":["typo:3306 is not monitored"]}""");

@@ -151,16 +151,6 @@ class VerdictCommandsTest {
                 .doesNotContain("healthy", "fenced", "no problem", "old:3306  ok");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"top --once", "top shop --once", "why shop", "topology shop"})
-    void theVerdictOfAnOlderNodeIsUnknown(String commandLine) {
-        stubClusterWithFormerPrimary("", "");
-
-        assertThat(client.run(commandLine).stdout())
-                .containsPattern("(?i)health.* unknown")
-                .doesNotContain("healthy", "fenced", "no problem");
-    }
-
     @Test
     void topShowsALostQuorumAboveTheClusters() {
         stubClusterWithFormerPrimary(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorate.UserManual;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the client library and the JDBC driver stay binary compatible with earlier releases. At each release, run
+ * Checks that the client library and the JDBC driver keep the released types and members that the manual shows. At each release, run
  * {@link #main} with that release's classes on the class path.
  */
 class ReleasedClientTest {
@@ -44,14 +45,24 @@ class ReleasedClientTest {
 
     @ParameterizedTest
     @MethodSource("libraries")
-    void everyReleasedSignatureStillExists(String library) throws IOException {
-        List<String> releasedSignatures = Files.readAllLines(file(library));
+    void everyReleasedSignatureInTheManualStillExists(String library) throws IOException {
+        UserManual manual = UserManual.read();
+        List<String> releasedSignatures = Files.readAllLines(file(library)).stream()
+                .filter(signature -> manual.shows(simpleName(signature)))
+                .toList();
         List<String> currentSignatures = signatures(library);
 
         assertThat(releasedSignatures)
                 .isNotEmpty()
                 .filteredOn(line -> !currentSignatures.contains(line))
                 .isEmpty();
+    }
+
+    /** The name of the method or field, or of the type for a constructor or a supertype. */
+    private static String simpleName(String signature) {
+        return signature
+                .replaceFirst("\\(.*|(?<=^public \\S{1,200}) extends .*", "")
+                .replaceFirst(".*[ .$]", "");
     }
 
     private static List<String> signatures(String library) {

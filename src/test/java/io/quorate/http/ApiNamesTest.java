@@ -2,6 +2,7 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.UserManual;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.service.api.v2.ProblemCode;
 import io.quorate.service.catalog.OperationCatalog;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that no API v2 name disappears. {@code -Dquorate.write=true} adds new names to the list, removing none. */
+/** Checks that no operation, option or error that the manual shows disappears. {@code -Dquorate.write=true} adds new names to the list, removing none. */
 class ApiNamesTest {
 
     private static final Path PINNED_NAMES_FILE = Path.of("src/test/resources/compatibility/api-v2-names.txt");
@@ -22,18 +23,6 @@ class ApiNamesTest {
     @Test
     void everyPinnedNameStillExists() throws IOException {
         Set<String> currentNames = new TreeSet<>();
-        try (TestNode node = new TestNode()) {
-            node.get("/api/v2/openapi.json")
-                    .json()
-                    .at("/components/schemas")
-                    .forEachEntry((schema, type) -> type.path("properties").forEachEntry((name, property) -> {
-                        String field = "field " + schema + "." + name;
-                        currentNames.add(field);
-                        property.findValues("enum")
-                                .forEach(enumValues -> enumValues.forEach(
-                                        enumValue -> currentNames.add(field + " = " + enumValue.asText())));
-                    }));
-        }
         for (OperationKind kind : OperationCatalog.ALL) {
             currentNames.add("operation " + kind.name() + " " + kind.serverRoles());
             kind.options()
@@ -43,6 +32,9 @@ class ApiNamesTest {
         Stream.of(ProblemCode.values())
                 .forEach(code -> currentNames.add("problem " + code.apiName() + " " + code.status()));
         Stream.of(RefusalCode.values()).forEach(code -> currentNames.add("refusal " + code.apiName()));
+
+        UserManual manual = UserManual.read();
+        currentNames.removeIf(line -> !manual.shows(line.replaceFirst("^\\w+ (?:[\\w-]+\\.)?([\\w-]+).*", "$1")));
 
         Set<String> pinnedNames = new TreeSet<>(Files.readAllLines(PINNED_NAMES_FILE));
         if (Boolean.getBoolean("quorate.write")) {

@@ -37,13 +37,11 @@ public final class TopologyTree {
         this.isUnicode = isUnicode;
     }
 
-    /** The heading and the tree, followed by the findings. An older node's diagnoses take the place of the findings. */
+    /** The heading and the tree, followed by the findings. */
     public List<String> linesWithFindings(Instant now) {
         List<String> lines = new ArrayList<>(List.of(heading()));
         lines.addAll(treeLines());
-        if (!verdict.isKnown()) {
-            lines.addAll(diagnosisLines());
-        } else if (!verdict.findings().isEmpty()) {
+        if (!verdict.findings().isEmpty()) {
             lines.add("");
             lines.addAll(new FindingsText(style, now).lines(verdict.findings()));
         }
@@ -77,31 +75,6 @@ public final class TopologyTree {
             }
         }
         return lines;
-    }
-
-    private List<String> diagnosisLines() {
-        List<String> lines = new ArrayList<>();
-        for (ClusterTree.Finding finding : cluster.findings()) {
-            lines.add("");
-            lines.add(style.paint(finding.code(), findingTone(finding)) + "  " + finding.server() + "  "
-                    + finding.description());
-            finding.flaws().forEach(warning -> lines.add("  " + warning));
-            String explanation = finding.refusal()
-                    .map(refusal -> "not recovered: " + refusal)
-                    .orElse(finding.action());
-            if (finding.flaws().isEmpty() || finding.refusal().isPresent()) {
-                lines.add("  " + style.paint(explanation, Tone.FAINT));
-            }
-        }
-        return lines;
-    }
-
-    private static Tone findingTone(ClusterTree.Finding finding) {
-        return switch (finding.severity()) {
-            case "critical" -> Tone.BAD;
-            case "warning" -> Tone.WARNING;
-            default -> Tone.INFO;
-        };
     }
 
     /** The roots are the co-primaries and the servers whose source is not in the tree. */

@@ -9,13 +9,11 @@ import java.util.Optional;
 
 /**
  * The severity and the findings that a node reports for a cluster or for the fleet. The client never derives either
- * from other data, so the verdict of a node that is too old to report findings is unknown.
+ * from other data. A severity that this client does not know is unknown, and never healthy.
  *
  * @param findings worst first
  */
 public record Verdict(Severity severity, List<Finding> findings) {
-
-    public static final String OLD_NODE = "this node is too old to report findings; upgrade it";
 
     /** @param document an object with the fields {@code severity} and {@code findings}, escaped for the terminal */
     public static Verdict of(JsonNode document) {

@@ -54,13 +54,6 @@ final class FleetText {
 
     private List<String> serviceProblems(Snapshot snapshot) {
         List<String> lines = new ArrayList<>();
-        if (!snapshot.verdict().isKnown()) {
-            lines.add(style.paint("Health unknown: " + Verdict.OLD_NODE, Tone.WARNING));
-            if (snapshot.node().hasNonNull("trouble")) {
-                lines.add(style.paint(
-                        "Node unhealthy: " + snapshot.node().path("trouble").asText(), Tone.BAD));
-            }
-        }
         List<Finding> problems = snapshot.verdict().problems();
         problems.stream()
                 .limit(MAX_SERVICE_PROBLEMS)

@@ -119,11 +119,6 @@ public record NodesReport(
                     + " Add CPU, or raise InstancePollSeconds or DiscoveryMaxConcurrency.");
         }
         for (Entry entry : nodes) {
-            if (entry.node().isLegacy() && entry.node().isVoter() && !codesRequiringVote.isEmpty()) {
-                warnings.add(
-                        "Node " + entry.node().id()
-                                + " runs a version that cannot vote on failures. Until it is upgraded, the other nodes decide without it.");
-            }
             if (entry.isImpaired()) {
                 warnings.add("Node " + entry.node().id()
                         + " cannot reach most servers, so it cannot confirm failures. Check its network and load.");

@@ -7,7 +7,6 @@ import java.util.Optional;
  *
  * @param isVoter false for a Raft learner
  * @param isActive whether the leader has heard from the node recently
- * @param isLegacy whether the node runs an older version that supports neither voting on failures nor shared probing
  * @param membership its Akka Cluster status in lower case; empty when it is not a member
  * @param reachable according to Akka Cluster's failure detector; empty when unknown
  * @param logLag the number of Raft log entries that the node lacks
@@ -17,14 +16,12 @@ public record PeerNode(
         Optional<String> dataCenter,
         boolean isVoter,
         boolean isActive,
-        boolean isLegacy,
         Optional<String> membership,
         Optional<Boolean> reachable,
         Optional<Long> logLag) {
 
     /** Creates a voting node that is not a member of an Akka cluster. */
     public static PeerNode voter(String id, Optional<String> dataCenter, boolean isActive) {
-        return new PeerNode(
-                id, dataCenter, true, isActive, false, Optional.empty(), Optional.empty(), Optional.empty());
+        return new PeerNode(id, dataCenter, true, isActive, Optional.empty(), Optional.empty(), Optional.empty());
     }
 }

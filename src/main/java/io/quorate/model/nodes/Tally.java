@@ -40,20 +40,10 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
     }
 
     public Verdict verdict() {
-        if (count(Vote.State.FAILED) >= requiredVotes() || isConfirmedDuringUpgrade()) {
+        if (count(Vote.State.FAILED) >= requiredVotes()) {
             return Verdict.CONFIRMED;
         }
         return count(Vote.State.REACHED) > Math.max(0, voterCount() - requiredVotes()) ? Verdict.REFUTED : Verdict.OPEN;
-    }
-
-    /**
-     * If all other nodes confirm the failure, nodes that run a version without voting are counted as confirming it too.
-     * This keeps failover working during a rolling upgrade.
-     */
-    private boolean isConfirmedDuringUpgrade() {
-        return count(Vote.State.FAILED) > 0
-                && count(Vote.State.REACHED) + count(Vote.State.PENDING) == 0
-                && count(Vote.State.FAILED) + count(Vote.State.UNSUPPORTED) >= requiredVotes();
     }
 
     /**

@@ -22,9 +22,7 @@ public record Vote(
         REACHED("reaches it"),
         PENDING("has not voted yet"),
         /** The node gave no usable answer, for example because it is down or does not probe the server. */
-        UNKNOWN("has no vote"),
-        /** The node is active, but its version cannot vote. */
-        UNSUPPORTED("cannot vote until it is upgraded");
+        UNKNOWN("has no vote");
 
         private final String description;
 

@@ -28,12 +28,7 @@ class TallyTest {
         "FAILED FAILED REACHED REACHED, REFUTED",
         "FAILED FAILED UNKNOWN UNKNOWN REACHED, OPEN",
         "FAILED UNKNOWN UNKNOWN failed failed, OPEN",
-        "FAILED FAILED UNKNOWN reached reached, CONFIRMED",
-        "FAILED UNSUPPORTED UNSUPPORTED, CONFIRMED",
-        "FAILED UNSUPPORTED UNKNOWN, CONFIRMED",
-        "FAILED UNSUPPORTED PENDING, OPEN",
-        "FAILED UNSUPPORTED REACHED, OPEN",
-        "UNKNOWN UNSUPPORTED UNSUPPORTED, OPEN"
+        "FAILED FAILED UNKNOWN reached reached, CONFIRMED"
     })
     void derivesTheVerdictFromVotingMembersOnly(String states, Tally.Verdict expected) {
         List<Vote> votes = Stream.of(states.split(" "))

@@ -55,10 +55,6 @@ public final class RaftPeerChannel implements PeerChannel {
     private PeerNode toPeerNode(
             NodeClusterStatus.MemberStatus member, Optional<AkkaMember> akkaMember, long lastIndex) {
         Map<String, String> labels = member.labels();
-        // A member that has never started has no version label, and is not assumed to run an old version.
-        boolean isLegacy = !member.id().equals(self)
-                && labels.containsKey(RaftNodeSettings.VERSION)
-                && !labels.containsKey(RaftNodeSettings.PEER_PROTOCOL);
         return new PeerNode(
                 member.id(),
                 akkaMember
@@ -66,7 +62,6 @@ public final class RaftPeerChannel implements PeerChannel {
                         .or(() -> Optional.ofNullable(labels.get(RaftNodeSettings.DATA_CENTER))),
                 member.voter(),
                 member.active(),
-                isLegacy,
                 akkaMember.map(AkkaMember::status),
                 akkaMember.flatMap(AkkaMember::reachable),
                 member.matchIndex().map(matchIndex -> lastIndex - matchIndex));

@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
@@ -67,15 +66,12 @@ public final class ChangeRequestDocuments {
             @ApiDoc("Skip all hooks.") Optional<Boolean> skipHooks) {}
 
     @ApiDoc("The result of a requested recovery.")
-    @JsonTypeName("Recovered")
     public record RecoveryResponse(String promoted, String message) {}
 
     @ApiDoc("The number of recoveries that were acknowledged.")
-    @JsonTypeName("Acknowledged")
     public record AcknowledgedCount(long count) {}
 
     @ApiDoc("The servers that were changed.")
-    @JsonTypeName("Affected")
     public record AffectedServers(List<String> instances) {}
 
     @ApiDoc("One tag of one server.")

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.Member;
@@ -54,7 +53,6 @@ public record ClusterDocument(
         List<DiagnosisDocument> diagnoses) {
 
     @ApiDoc("Two clusters claim one alias. The current holder keeps it.")
-    @JsonTypeName("Dispute")
     public record AliasConflictDocument(
             @ApiDoc("The alias.") String alias,
 
@@ -65,7 +63,6 @@ public record ClusterDocument(
             String description) {}
 
     /** Whether a cluster's primary and intermediate sources are recovered automatically. */
-    @JsonTypeName("Recovers")
     public record AutoRecovery(boolean primary, boolean intermediate) {}
 
     public static ClusterDocument of(

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.WallTime;
 import java.time.Instant;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 
 @ApiDoc("An errant transaction, as statements to replay on another server.")
-@JsonTypeName("OwnTransaction")
 public record ErrantTransactionDocument(
         @ApiDoc("The GTID.") String gtid,
         Instant committedAt,

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.findings.FindingSeverity;
 import java.time.Instant;
 import java.util.List;
@@ -124,7 +123,6 @@ public record FleetDocument(
             long delaySeconds) {}
 
     @ApiDoc("A downtime or a maintenance period.")
-    @JsonTypeName("FleetNote")
     public record FleetPeriod(
             String owner,
             String reason,
@@ -133,7 +131,6 @@ public record FleetDocument(
             Optional<Instant> until) {}
 
     @ApiDoc("The status of a former primary or lost replica.")
-    @JsonTypeName("FleetLeftBehind")
     public record FleetLeftBehindServer(
             @ApiDoc("The current primary of the server's cluster.")
             String primary,

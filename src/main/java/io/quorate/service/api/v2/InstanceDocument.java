@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -45,7 +44,7 @@ public record InstanceDocument(
 
         @ApiDoc("Null if unknown.") Optional<Long> lagSeconds,
         @JsonProperty("reach") ProbeStatusDocument probeStatus,
-        @JsonProperty("place") LocationDocument location,
+        LocationDocument location,
 
         @ApiDoc("The registered rule, or else the result of DetectPromotionRuleQuery. Defaults to neutral.")
         PromotionRule promotionRule,
@@ -54,7 +53,6 @@ public record InstanceDocument(
         @ApiDoc("Null if the server was never reached.") Optional<ServerDocument> server) {
 
     @ApiDoc("The latest probes of a server.")
-    @JsonTypeName("Reach")
     public record ProbeStatusDocument(
             @ApiDoc("Null if never probed.") Optional<Boolean> isReachable,
             @ApiDoc("Why the latest attempt failed.") Optional<String> failure,
@@ -75,7 +73,6 @@ public record InstanceDocument(
     }
 
     @ApiDoc("A server's location; a field is null if its detection is not configured.")
-    @JsonTypeName("Place")
     public record LocationDocument(Optional<String> dataCenter, Optional<String> region, Optional<String> environment) {
 
         static LocationDocument of(ServerLocation serverLocation) {

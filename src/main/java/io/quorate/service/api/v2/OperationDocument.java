@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.model.InstanceKey;
 import java.util.List;
@@ -90,7 +89,6 @@ public record OperationDocument(
     }
 
     @ApiDoc("A server that was skipped or failed, with the reason.")
-    @JsonTypeName("Left")
     public record ServerReason(String instance, String reason) {
 
         public static List<ServerReason> of(Map<InstanceKey, String> reasons) {

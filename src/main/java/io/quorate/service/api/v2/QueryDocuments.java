@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ProbeSample;
@@ -14,7 +13,6 @@ public final class QueryDocuments {
     private QueryDocuments() {}
 
     @ApiDoc("Whether one server can replicate from another.")
-    @JsonTypeName("Compatible")
     public record CompatibilityDocument(
             String instance,
             String source,
@@ -25,7 +23,6 @@ public final class QueryDocuments {
             @ApiDoc("The reason; null if compatible.") Optional<String> reason) {}
 
     @ApiDoc("The result of a query about a server.")
-    @JsonTypeName("Told")
     public record QueryResultDocument(String instance, List<String> lines) {}
 
     @ApiDoc("One event of a server's binary or relay log.")

@@ -1,14 +1,12 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Defines only the OpenAPI schema; {@link io.quorate.service.api.RaftStatusJson} writes the document. */
 @ApiDoc("This node's view of the Raft cluster.")
-@JsonTypeName("NodeGroup")
 public record RaftClusterDocument(
         @JsonProperty("group") @ApiDoc("The Raft cluster ID; null until this node learns it.")
         Optional<String> raftClusterId,
@@ -43,7 +41,6 @@ public record RaftClusterDocument(
         List<RaftMemberDocument> members) {
 
     @ApiDoc("The node's Raft log.")
-    @JsonTypeName("GroupLog")
     public record RaftLogDocument(
             long firstIndex,
             long lastIndex,
@@ -55,11 +52,9 @@ public record RaftClusterDocument(
             long configurationIndex) {}
 
     @ApiDoc("The node's disk latency.")
-    @JsonTypeName("GroupDisk")
     public record RaftDiskDocument(Optional<Long> lastAppendMillis, long slowAppends, Optional<Long> slowestMillis) {}
 
     @ApiDoc("This node's view of a member. A field is null if its value is unknown.")
-    @JsonTypeName("GroupMember")
     public record RaftMemberDocument(
             String id,
             String address,
@@ -82,7 +77,6 @@ public record RaftClusterDocument(
             Optional<List<NodeProblem>> problems) {}
 
     @ApiDoc("A completed change to the Raft cluster.")
-    @JsonTypeName("GroupChanged")
     public record RaftChangeDocument(
             @ApiDoc("A description of the change, for display.")
             String message,

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
@@ -243,7 +242,6 @@ public record ReadinessDocument(
     }
 
     @ApiDoc("A filter entry that matches nothing.")
-    @JsonTypeName("IdleEntry")
     public record UnmatchedFilterDocument(
             @ApiDoc("The configuration key.") String key,
             String entry,

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.List;
@@ -24,7 +23,6 @@ public record ReadinessNodes(
         List<IncapableNode> incapableNodes) {
 
     @ApiDoc("A node that could not run a failover.")
-    @JsonTypeName("UnableNode")
     public record IncapableNode(
             String id,
 

@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.plan.readiness.ReadinessForecast;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 @ApiDoc("Why a cluster is, or is not, being recovered.")
-@JsonTypeName("Why")
 public record RecoveryExplanationDocument(
         String cluster,
         String alias,

@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.control.act.operations.plan.Preview;
 import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.act.recovery.plan.gate.Check;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 
 @ApiDoc("The preconditions and expected result of recovering one server.")
-@JsonTypeName("Outlook")
 public record RecoveryForecastDocument(
         String instance,
         DiagnosisCode code,

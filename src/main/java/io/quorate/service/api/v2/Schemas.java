@@ -1,7 +1,6 @@
 package io.quorate.service.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -136,13 +135,10 @@ public final class Schemas {
 
     /**
      * Returns the schema name of a type. For example, {@code InstanceDocument} is named {@code Instance}, and a page of
-     * instances is named {@code InstancePage}. {@link JsonTypeName} keeps a released schema name that differs from the
-     * Java name.
+     * instances is named {@code InstancePage}.
      */
     static String name(Class<?> type, Map<String, Type> typeArguments) {
-        JsonTypeName releasedName = type.getAnnotation(JsonTypeName.class);
-        String baseName =
-                releasedName == null ? type.getSimpleName().replaceFirst("Document$", "") : releasedName.value();
+        String baseName = type.getSimpleName().replaceFirst("Document$", "");
         return typeArguments.get("T") instanceof Class<?> item ? name(item, Map.of()) + baseName : baseName;
     }
 

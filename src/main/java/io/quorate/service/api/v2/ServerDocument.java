@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.GtidState;
@@ -103,11 +102,7 @@ public record ServerDocument(
 
     @ApiDoc("Group Replication membership.")
     public record GroupDocument(
-            String name,
-            String state,
-            String role,
-            @JsonProperty("others") List<String> otherMembers,
-            Optional<String> primary) {
+            String name, String state, String role, List<String> otherMembers, Optional<String> primary) {
 
         static GroupDocument of(GroupMembership group) {
             return new GroupDocument(

@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 
 @ApiDoc("Metadata that operators and recoveries set on a server.")
-@JsonTypeName("Notes")
 public record ServerMetadataDocument(
         @ApiDoc("The server's own downtime, if active.") Optional<DowntimeDocument> downtime,
 

@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TimelineEntry;
 import java.time.Duration;
@@ -8,7 +7,6 @@ import java.time.Instant;
 import java.util.Optional;
 
 @ApiDoc("One event on a timeline: an audited change, a detected failure, a recovery or a planned takeover.")
-@JsonTypeName("TimelineEntry")
 public record TimelineDocument(
         Instant at,
         TimelineEntry.Kind kind,

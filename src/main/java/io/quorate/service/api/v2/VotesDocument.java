@@ -1,6 +1,5 @@
 package io.quorate.service.api.v2;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.Tally;
 import io.quorate.model.nodes.Vote;
@@ -26,7 +25,7 @@ public record VotesDocument(
             @ApiDoc("Whether the vote has been open for longer than FailureAgreementTimeoutSeconds.")
             boolean overdue,
 
-            @JsonProperty("needed") @ApiDoc("The number of nodes that must vote 'failed' to confirm the failure.")
+            @ApiDoc("The number of nodes that must vote 'failed' to confirm the failure.")
             int requiredVotes,
 
             @ApiDoc("When the leader first failed to reach the server.")
@@ -59,7 +58,7 @@ public record VotesDocument(
             String node,
             Optional<String> dataCenter,
 
-            @JsonProperty("counts") @ApiDoc("Whether the vote counts; false for a Raft learner.")
+            @ApiDoc("Whether the vote counts; false for a Raft learner.")
             boolean isCounted,
 
             Vote.State state,

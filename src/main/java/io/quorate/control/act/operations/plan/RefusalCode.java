@@ -49,16 +49,8 @@ public enum RefusalCode {
      * The name in the API, such as {@code cannot-replicate}. Clients depend on these names, so they must not change.
      */
     public String apiName() {
-        // The names listed here are older spellings of the constants, kept for API compatibility.
-        return switch (this) {
-            case REPLICATION_CYCLE -> "ring";
-            case ERRANT_TRANSACTIONS -> "own-transactions";
-            case NO_PSEUDO_GTID -> "no-markers";
-            case REPLICATION_LAG -> "lags";
-            case NO_MOVE_METHOD -> "too-complex";
-            case NO_SUITABLE_SERVER -> "nobody";
-            case NOT_LEADER -> "not-leading";
-            default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
-        };
+        return this == REPLICATION_LAG
+                ? "lags"
+                : name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -29,12 +29,6 @@ public final class PeerReports implements MemberReports {
     static final String TOPIC = "health";
 
     /**
-     * The fallback topic for nodes that run an older version. Such a node ignores {@link #TOPIC}, so a reply to
-     * the fallback topic is the only sign that it is reachable.
-     */
-    static final String LEGACY_TOPIC = "status";
-
-    /**
      * The time between requests to a node. It must be below five seconds, because after five seconds without a reply
      * the channel treats a node as unresponsive and limits the requests to it.
      */
@@ -87,7 +81,7 @@ public final class PeerReports implements MemberReports {
         return latestReports.getOrDefault(other.id(), Report.NONE);
     }
 
-    /** The checksums in each node's latest reply. A node that does not reply, or runs an older version, has none. */
+    /** The checksums in each node's latest reply. A node that does not reply has none. */
     public Map<String, Map<String, String>> settingsOfOthers() {
         return Map.copyOf(latestSettings);
     }
@@ -102,12 +96,12 @@ public final class PeerReports implements MemberReports {
             return;
         }
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
+                // One lost message must not make the node count as unreachable.
+                .exceptionallyCompose(_ -> channel.ask(node, TOPIC, new byte[0], TIMEOUT))
                 .thenApply(reply -> decode(node, reply))
-                .exceptionallyCompose(failure -> channel.ask(node, LEGACY_TOPIC, new byte[0], TIMEOUT)
-                        .thenApply(reply -> new Report(true, Optional.empty())))
                 .whenComplete((report, failure) -> {
                     latestReports.put(node, failure == null ? report : Report.NONE);
-                    if (failure != null || report.problems().isEmpty()) {
+                    if (failure != null) {
                         latestSettings.remove(node);
                     }
                     nodesAwaitingReply.remove(node);

@@ -125,9 +125,9 @@ final class Ballot {
 
     private Vote voteOf(PeerNode node, boolean isImpaired, Duration lifetime, Instant now) {
         ReceivedAnswer lastAnswer = answersByNode.get(node.id());
-        if (node.isLegacy() || lastAnswer == null) {
+        if (lastAnswer == null) {
             return node.isActive()
-                    ? Vote.of(node, node.isLegacy() ? Vote.State.UNSUPPORTED : Vote.State.PENDING, "")
+                    ? Vote.of(node, Vote.State.PENDING, "")
                     : Vote.of(node, Vote.State.UNKNOWN, "the node is down or partitioned");
         }
         Answer answer = isWithin(lastAnswer.requestedAt(), lifetime, now) ? lastAnswer.answer() : Answer.NO_REPLY;

@@ -61,7 +61,6 @@ final class NodeStatuses {
 
     void refresh(List<PeerNode> nodes, Status ownStatus) {
         List<String> otherNodes = nodes.stream()
-                .filter(node -> !node.isLegacy())
                 .map(PeerNode::id)
                 .filter(id -> !id.equals(channel.self()))
                 .toList();

@@ -103,9 +103,7 @@ final class Voting implements Agreement {
         Instant now = clock.instant();
         boolean isLargeOutage = ballots.size() > LARGE_OUTAGE_BALLOTS;
         for (PeerNode node : nodes) {
-            if (!node.id().equals(channel.self())
-                    && !node.isLegacy()
-                    && ballot.beginRequest(node, now, isLargeOutage)) {
+            if (!node.id().equals(channel.self()) && ballot.beginRequest(node, now, isLargeOutage)) {
                 channel.ask(
                                 node.id(),
                                 TOPIC,

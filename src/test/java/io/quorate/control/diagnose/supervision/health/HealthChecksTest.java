@@ -85,14 +85,9 @@ class HealthChecksTest {
         assertThat(reports.settingsOfOthers()).isEqualTo(Map.of(otherMember.id(), Map.of("ObserveOnly", "1f")));
 
         handlers.clear();
-        handlers.put(PeerReports.LEGACY_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
-        reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);
-        assertThat(reports.of(otherMember)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
-        assertThat(reports.settingsOfOthers()).isEmpty();
-
-        handlers.clear();
         reports.exchange(List.of(), List.of(otherMember), /* isUrgent= */ true);
         assertThat(reports.of(otherMember).isReachable()).isFalse();
+        assertThat(reports.settingsOfOthers()).isEmpty();
     }
 
     /** Answers each request with the node's own handlers. */

@@ -88,7 +88,6 @@ final class FakePeers {
                             Optional.of("dc" + node.self()),
                             /* isVoter= */ true,
                             node.isUp,
-                            /* isLegacy= */ false,
                             Optional.of("up"),
                             Optional.of(node.isReachable),
                             Optional.empty()))

@@ -51,14 +51,8 @@ final class AgreementCheck {
                 nodes.nodes().stream().filter(entry -> entry.node().isVoter()).toList();
         long availableVoters =
                 voters.stream().filter(NodesReport.Entry::canVote).count();
-        long legacyVoters = voters.stream()
-                .filter(entry -> entry.node().isLegacy() && entry.node().isActive())
-                .count();
-        String message = availableVoters + " of " + voters.size() + " nodes can vote"
-                + (legacyVoters == 0
-                        ? ""
-                        : "; they also decide on behalf of " + legacyVoters + " node(s) not yet upgraded");
-        return availableVoters + legacyVoters > voters.size() / 2
+        String message = availableVoters + " of " + voters.size() + " nodes can vote";
+        return availableVoters > voters.size() / 2
                 ? Check.pass(Gate.AGREEMENT, message, CONFIG_KEY)
                 : Check.fail(
                         Gate.AGREEMENT,

@@ -18,8 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the operations that move replicas by Pseudo-GTID matching. The refusal code {@code no-markers} means that
- * Pseudo-GTID entries are not available.
+ * Tests the operations that move replicas by Pseudo-GTID matching.
  */
 class MatchTest {
 
@@ -85,7 +84,7 @@ class MatchTest {
                         .toString())
                 .contains("from the last Pseudo-GTID entry");
         assertThat(refusal(new Relocate(key("db4"), key("db3")), TOPOLOGY.replace("pseudo-gtid", "")))
-                .startsWith("too-complex");
+                .startsWith("no-move-method");
         PlanningResult.Ready bulkRelocation = readyPlan(new RelocateReplicas(key("db2"), key("db3"), ""), TOPOLOGY);
         assertThat(bulkRelocation.prediction().sources()).containsOnlyKeys(key("db4"));
         assertThat(readyPlan(new TakeSiblings(key("db2")), TOPOLOGY)
@@ -106,7 +105,7 @@ class MatchTest {
     @Test
     void refusesToMatchWithoutAPseudoGtidPattern() {
         Operation match = new Match(key("db4"), key("db3"));
-        assertThat(PlanFixtures.refusal(match, TOPOLOGY)).startsWith("no-markers: PseudoGTIDPattern is empty");
+        assertThat(PlanFixtures.refusal(match, TOPOLOGY)).startsWith("no-pseudo-gtid: PseudoGTIDPattern is empty");
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.model.Topologies;
 import org.junit.jupiter.api.Test;
 
-/** Tests operations on several replicas. The refusal code {@code nobody} means that no suitable server exists. */
+/** Tests operations on several replicas. */
 class MoveBatchTest {
 
     private static final String TOPOLOGY = """
@@ -146,7 +146,8 @@ class MoveBatchTest {
                 """);
         assertThat(ready.prediction().selectedServer()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
-        assertThat(refusal(new Regroup(key("db1")), "db1 primary")).isEqualTo("nobody: db1:3306 has no replicas");
+        assertThat(refusal(new Regroup(key("db1")), "db1 primary"))
+                .isEqualTo("no-suitable-server: db1:3306 has no replicas");
     }
 
     @Test

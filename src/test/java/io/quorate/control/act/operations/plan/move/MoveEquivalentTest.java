@@ -61,10 +61,10 @@ class MoveEquivalentTest {
     @Test
     void ignoresCoordinatesOfAReplacedOrResetServer() {
         assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, "11111111-2222-3333-4444-555555555555"))
-                .isEqualTo("too-complex");
+                .isEqualTo("no-move-method");
         assertThat(planTextOrRefusalCode(
                         STOPPED_REPLICA_TOPOLOGY.replace("db2-bin.000003:700", "db2-bin.000001:200"), ""))
-                .isEqualTo("too-complex");
+                .isEqualTo("no-move-method");
     }
 
     @Test

@@ -16,8 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests rejoining a server as a replica of its successor. The refusal code {@code own-transactions} stands for errant
- * transactions, {@code ring} for a replication cycle, and {@code nobody} for the lack of a suitable server.
+ * Tests rejoining a server as a replica of its successor.
  */
 class RejoinTest {
 
@@ -75,7 +74,7 @@ class RejoinTest {
                     throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                 },
                 refusedPlan -> refusedPlan);
-        assertThat(refusal.code().apiName()).isEqualTo("own-transactions");
+        assertThat(refusal.code().apiName()).isEqualTo("errant-transactions");
         assertThat(refusal.reason())
                 .startsWith("db1:3306 has transactions that db2:3306 never had: ")
                 .endsWith(":906-907");
@@ -94,9 +93,9 @@ class RejoinTest {
                 """.formatted(uuid);
 
         assertThat(refusal(rejoin, topology)).startsWith(RefusalCode.TOPOLOGY_CHANGED.apiName());
-        assertThat(refusal(rejoin, topology.replace(" waiting=2", ""))).startsWith("own-transactions");
+        assertThat(refusal(rejoin, topology.replace(" waiting=2", ""))).startsWith("errant-transactions");
         assertThat(refusal(rejoin, topology.replace(":1-7", ":1-7," + uuid.replace('1', '9') + ":1")))
-                .startsWith("own-transactions");
+                .startsWith("errant-transactions");
     }
 
     @Test
@@ -171,7 +170,7 @@ class RejoinTest {
                 db2 primary gtid=1-905
                 db1 gtid=1-900 read-only no-credentials
                 """))
-                .isEqualTo("nobody: the replication account for db1:3306 is unknown: it cannot be read from"
+                .isEqualTo("no-suitable-server: the replication account for db1:3306 is unknown: it cannot be read from"
                         + " any running replica of db2:3306");
     }
 
@@ -180,7 +179,7 @@ class RejoinTest {
         assertThat(refusal(new Rejoin(key("db1"), key("db2")), """
                 db1 gtid=1-900
                 + db2 gtid=1-905 io-error
-                """)).startsWith("ring: ");
+                """)).startsWith("replication-cycle: ");
     }
 
     @Test
@@ -205,9 +204,9 @@ class RejoinTest {
                 .contains("db1:3306: add the GTIDs in its binary log to gtid_slave_pos")
                 .contains("db1:3306: replicate from db2:3306, by GTID");
         assertThat(refusal(rejoin, topologyText.replace("db1 gtid=0-1-900", "db1 gtid=0-1-907")))
-                .startsWith("own-transactions: db1:3306 has executed up to 0-1-907, and the binary log of db2:3306");
+                .startsWith("errant-transactions: db1:3306 has executed up to 0-1-907, and the binary log of db2:3306");
         assertThat(refusal(rejoin, topologyText.replace("gtid=0-1-900,0-2-950", "gtid=0-2-950")))
-                .startsWith("own-transactions: ");
+                .startsWith("errant-transactions: ");
     }
 
     @Test
@@ -243,6 +242,6 @@ class RejoinTest {
         assertThat(refusal(
                         rejoin,
                         "db2 primary gtid=1-905\ndb0 refused\n+ db1 io-error delay=1h gtid=1-100 retrieved=1-907"))
-                .startsWith("own-transactions");
+                .startsWith("errant-transactions");
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests moving one replica to a new source. The refusal code {@code ring} stands for a replication cycle. */
+/** Tests moving one replica to a new source. */
 class RelocateTest {
 
     private static final String TOPOLOGY = """
@@ -192,7 +192,7 @@ class RelocateTest {
                 + db4
                   + db3
                 """))
-                .startsWith("too-complex: db2:3306 replicates by file and position from db1:3306");
+                .startsWith("no-move-method: db2:3306 replicates by file and position from db1:3306");
     }
 
     @Test
@@ -203,9 +203,9 @@ class RelocateTest {
                   + db4
                     + db2
                 """))
-                .isEqualTo("ring: db2:3306 replicates from db3:3306, directly or indirectly");
+                .isEqualTo("replication-cycle: db2:3306 replicates from db3:3306, directly or indirectly");
         assertThat(refusal(new Relocate(key("db2"), key("db2")), TOPOLOGY))
-                .isEqualTo("ring: db2:3306 cannot replicate from itself");
+                .isEqualTo("replication-cycle: db2:3306 cannot replicate from itself");
     }
 
     @Test

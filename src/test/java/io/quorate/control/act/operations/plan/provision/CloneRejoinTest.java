@@ -9,7 +9,7 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
 import org.junit.jupiter.api.Test;
 
-/** Tests rejoining by cloning. The refusal code {@code nobody} means that no suitable server exists. */
+/** Tests rejoining by cloning. */
 class CloneRejoinTest {
 
     private static final String TOPOLOGY = """
@@ -72,7 +72,7 @@ class CloneRejoinTest {
                 .contains("clone db2:3306")
                 .contains("set the replication account from the credentials on the server");
         assertThat(refusal(cloneRejoin, topologyWithoutReplicas.replace("primary", "primary no-credentials")))
-                .startsWith("nobody: db2:3306 has no running replica whose replication account");
+                .startsWith("no-suitable-server: db2:3306 has no running replica whose replication account");
     }
 
     @Test
