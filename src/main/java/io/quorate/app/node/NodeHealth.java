@@ -44,6 +44,7 @@ final class NodeHealth implements HealthMonitor.Host {
     private static final int JOURNAL_INTERVAL_SECONDS = 10;
     private static final int JOURNAL_TIMEOUT_SECONDS = 15;
     private static final int CERTIFICATE_INTERVAL_SECONDS = 5;
+    private static final int FILES_INTERVAL_SECONDS = 30;
 
     private final LiveConfiguration configuration;
     private final LogProvider logProvider;
@@ -107,6 +108,11 @@ final class NodeHealth implements HealthMonitor.Host {
                 0,
                 CERTIFICATE_INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
+        var _ = executor.scheduleWithFixedDelay(
+                () -> runLogged(configuration::checkFiles),
+                FILES_INTERVAL_SECONDS,
+                FILES_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
         system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
         return check;
     }
@@ -140,7 +146,7 @@ final class NodeHealth implements HealthMonitor.Host {
                 ? Optional.of(
                         new HealthProblem(
                                 Code.RELOAD_FAILED,
-                                "the node has rejected its configuration files; correct the errors that its log names, and reload it"))
+                                "the node could not start with its configuration files; run quorate check-config on it, correct the errors, and reload it"))
                 : Optional.empty();
     }
 
