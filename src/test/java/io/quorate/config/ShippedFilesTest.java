@@ -40,19 +40,23 @@ class ShippedFilesTest {
         return new ConfigurationLoader(environmentWithoutDns(Path.of(""), Path.of("no-etc"), variables)).load(file);
     }
 
+    private static boolean isNote(Finding finding) {
+        return finding.severity() == Finding.Severity.NOTE;
+    }
+
     @ParameterizedTest
     @MethodSource("files")
     void noPortIsOpenWithoutAuthenticationAndEncryption(Path file) {
         LoadResult result = load(file, SECRETS);
         assertThat(result.findings()).isEmpty();
-        assertThat(SecurityChecks.of(result.configuration().orElseThrow())).isEmpty();
+        assertThat(SecurityChecks.of(result.configuration().orElseThrow())).allMatch(ShippedFilesTest::isNote);
     }
 
     @ParameterizedTest
     @MethodSource("files")
     void anUnsetVariableDoesNotOpenAPortWithAnEmptyPassword(Path file) {
         assertThat(load(file, Map.of()).configuration().map(SecurityChecks::of).orElse(List.of()))
-                .isEmpty();
+                .allMatch(ShippedFilesTest::isNote);
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class KvAddressesTest {
@@ -62,6 +63,26 @@ class KvAddressesTest {
         assertThat(addresses.isSelf("127.0.0.1:11002", LOCAL_IP)).isFalse();
         assertThat(addresses.isSelf("10.0.0.8:11001", LOCAL_IP)).isFalse();
         assertThat(KvAddresses.withDefaultHost(":11002", LOCAL_IP)).isEqualTo("10.0.0.7:11002");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--rjoin=10.0.0.8:11000", "--iface=lo"})
+    void aNodeThatOtherHostsMustReachNeedsAnAddressOption(String option, @TempDir Path folder) throws IOException {
+        KvOptions withoutAddress = CommandLine.populateCommand(new KvOptions(), option, "--rdir=" + folder);
+        assertThatThrownBy(withoutAddress::requireStatedNetworkAddress).hasMessageContaining("--haddr");
+
+        KvOptions withAddress =
+                CommandLine.populateCommand(new KvOptions(), option, "--haddr=:11000", "--rdir=" + folder);
+        withAddress.requireStatedNetworkAddress();
+        assertThat(withAddress.addresses(LOCAL_IP).listen()).isEqualTo(":11000");
+    }
+
+    @Test
+    void aJoinAddressWithoutAHostAlsoFindsANodeOnLoopback(@TempDir Path folder) throws IOException {
+        KvOptions options =
+                CommandLine.populateCommand(new KvOptions(), "--haddr=:11001", "--rjoin=:11000", "--rdir=" + folder);
+
+        assertThat(options.joinAddresses(_ -> true)).contains("127.0.0.1:11000");
     }
 
     @Test
