@@ -53,6 +53,18 @@ class TlsFilesTest {
                 file -> passphrase.isEmpty() ? Optional.empty() : Optional.of(passphrase.toCharArray()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"rsa.crt, ec.key, 0", "missing.crt, ec.key, 1", "rsa.crt, other-ec.key, 1", "empty, missing.key, 2"})
+    void checksTheFilesOfAProxy(String authority, String key, int errors) {
+        Configuration configuration = files.loadValid("""
+                {"Proxies": {"lb": {"type": "haproxy", "clusters": ["shop"], "address": "lb:9999",
+                  "caFile": "%s", "certFile": "ec.crt", "keyFile": "%s"}}}""".formatted(authority, key));
+
+        assertThat(ProxyFileChecks.of(configuration, folder, _ -> Optional.empty()))
+                .hasSize(errors)
+                .allMatch(Finding::isError);
+    }
+
     private int checkConfigExitCode() {
         files.write("backend.json", "{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"quorate.db\"}");
         return CheckConfig.run(List.of(Path.of("a.json"), Path.of("backend.json")), files.configEnvironment())
