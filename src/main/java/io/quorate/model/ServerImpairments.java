@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param lockWait present if writers wait for a lock, even while other writes commit
  * @param stalePasswords present if a password is known to be stale
  * @param lacksRewindPrivileges false also if the grants were not read
+ * @param lacksSyncingPrivilege whether the account may not relax syncing; false also if the grants were not read
  * @param replicaStall present if the server is a replica that makes no progress although its threads run
  * @param loginObstacles present if there is one
  */
@@ -39,6 +40,7 @@ public record ServerImpairments(
         Optional<LockWait> lockWait,
         Optional<StalePasswords> stalePasswords,
         boolean lacksRewindPrivileges,
+        boolean lacksSyncingPrivilege,
         Optional<ReplicaStall> replicaStall,
         Optional<LoginObstacles> loginObstacles) {
 
@@ -74,6 +76,7 @@ public record ServerImpairments(
                 lockWait,
                 Optional.empty(),
                 /* lacksRewindPrivileges= */ false,
+/* lacksSyncingPrivilege= */ false,
                 Optional.empty(),
                 Optional.empty());
     }
@@ -128,6 +131,7 @@ public record ServerImpairments(
                 lockWait,
                 stalePasswords,
                 lacksRewindPrivileges,
+lacksSyncingPrivilege,
                 stall,
                 obstacles);
     }

@@ -138,7 +138,7 @@ abstract class ServerContract {
         // The account of the real servers has no grants for a rewind, and the simulated servers have no accounts.
         softly.assertThat(replica.impairments())
                 .usingRecursiveComparison()
-                .ignoringFields("lacksRewindPrivileges")
+                .ignoringFields("lacksRewindPrivileges", "lacksSyncingPrivilege")
                 .isEqualTo(ServerImpairments.NONE);
         softly.assertThat(replica.gtid().binlogStart()).isEmpty();
         softly.assertThat(source.replicas())

@@ -18,6 +18,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerGrant;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
@@ -126,6 +127,7 @@ public final class InstanceReader {
                 probe.lockWait(),
                 stalePasswords,
                 missing.isAnyForRewind(),
+missing.isAnyForSyncing(),
                 stallReader.read(
                         channels,
                         gtids.executed(),
@@ -362,7 +364,7 @@ public final class InstanceReader {
                 .collect(Collectors.joining(" "));
     }
 
-    private record MissingPrivileges(List<String> forFailover, boolean isAnyForRewind) {}
+    private record MissingPrivileges(List<String> forFailover, boolean isAnyForRewind, boolean isAnyForSyncing) {}
 
     /**
      * The privileges that the account lacks; none if the grants were not read. The grants are parsed only when
@@ -374,11 +376,12 @@ public final class InstanceReader {
             List<String> grants =
                     rows.stream().flatMap(row -> row.first().stream()).toList();
             return grants.isEmpty()
-                    ? new MissingPrivileges(List.of(), /* isAnyForRewind= */ false)
+                    ? new MissingPrivileges(List.of(), /* isAnyForRewind= */ false, /* isAnyForSyncing= */ false)
                     : new MissingPrivileges(
                             List.copyOf(Privileges.missingPrivileges(grants, probe.version())),
                             !RewindRequirements.missingPrivileges(grants, probe.version())
-                                    .isEmpty());
+                                    .isEmpty(),
+!new Privileges(grants).allows(ServerGrant.SYNCING, probe.version()));
         });
     }
 }

@@ -71,6 +71,17 @@ final class AssumptionWarnings {
             checkPrimary(server);
         } else {
             server.channel().ifPresent(channel -> checkReplica(server, channel));
+            checkSyncingPrivilege(server);
+        }
+    }
+
+    private void checkSyncingPrivilege(Instance replica) {
+        if (readinessEvaluator.rules().policy().promotion().relaxesSyncing()
+                && replica.impairments().lacksSyncingPrivilege()) {
+            addWarning(
+                    Kind.MISSING_PRIVILEGE,
+                    "the topology account may not relax syncing on " + replica.key()
+                            + ", so a long backlog would delay its promotion; run quorate prepare --with relax-syncing");
         }
     }
 

@@ -88,6 +88,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
                 .topology()
                 .member(key())
                 .flatMap(member -> member.instance())
+                .filter(server -> !server.impairments().lacksSyncingPrivilege())
                 .filter(server -> server.uptime().compareTo(MIN_UPTIME) >= 0)
                 .flatMap(server -> CommitSyncing.of(server.settings()))
                 .filter(CommitSyncing::waitsForDisk);
