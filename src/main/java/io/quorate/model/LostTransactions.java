@@ -248,7 +248,8 @@ public final class LostTransactions {
                 .instance()
                 .filter(server -> !hasReplicatedSinceStart(server) && !isTaggedAsIntact(formerPrimary))
                 .filter(server -> observation
-                        .lastChecked()
+                        .lastSeen()
+                        .map(startedAt -> startedAt.plus(observation.latency()))
                         .flatMap(checkedAt -> failedAt.map(latestStartTime(server, checkedAt)::isAfter))
                         .orElse(false))
                 .flatMap(server -> successor
