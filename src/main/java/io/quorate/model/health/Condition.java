@@ -100,7 +100,7 @@ public enum Condition {
             CO_PRIMARY           -        -        -        -      -     -           -     no      -
             DELAYED              named    no       -        -      no    no          -     -       -
             LAGGING              -        no       -        no     last  -           no    -       -
-            ERRANT_TRANSACTIONS  last     last     last     -      no    -           no    -       -
+            ERRANT_TRANSACTIONS  last     last     last     -      no    -           -     -       -
             SKIPS_ERRORS         last     last     -        -      no    last        -     -       -
             DATA_ERROR           last     last     last     -      no    last        no    -       -
             OFFLINE_MODE         last     last     -        no     -     -           no    -       -

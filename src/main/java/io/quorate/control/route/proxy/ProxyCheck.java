@@ -93,9 +93,6 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
         for (int hops = 0; next.isPresent() && hops < cluster.members().size(); hops++) {
             Member server = next.get();
             if (server.key().equals(primary) && !statuses.isFenced(primary)) {
-                if (hasErrantSource(foundMember.get())) {
-                    return Verdict.INCOMPLETE_DATA;
-                }
                 return hasQuorum || hasConnectedReplicas(server) ? Verdict.OK : Verdict.NO_QUORUM;
             }
             for (Verdict obstacle : obstacles(server, maxLag)) {
@@ -112,17 +109,8 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
      * Whether a proxy that can send the reads to another server should avoid this one, however current its data is.
      */
     public boolean isWithdrawn(Member server) {
-        return hasErrantSource(server)
-                || verdict(server).reasons(Use.READS).stream()
-                        .anyMatch(reason -> !Verdict.of(reason.condition()).isStale());
-    }
-
-    /** The errant transactions of an intermediate source reach its replicas, but are not reported for them. */
-    private boolean hasErrantSource(Member replica) {
-        return cluster.sourceOf(replica.key())
-                .filter(source -> source.depth() > 0 && source.depth() < replica.depth())
-                .filter(source -> verdict(source).has(Condition.ERRANT_TRANSACTIONS) || hasErrantSource(source))
-                .isPresent();
+        return verdict(server).reasons(Use.READS).stream()
+                .anyMatch(reason -> !Verdict.of(reason.condition()).isStale());
     }
 
     private List<Verdict> obstacles(Member server, Duration maxLag) {

@@ -41,8 +41,7 @@ class ProxyCheckTest {
             a primary;+ b filtered;  + c                   | true  | c | NOT_PRIMARY    | INCOMPLETE_DATA
             a primary;+ b tag=incomplete-data=filtered     | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
             a primary;+ b tag=data-error=1062              | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
-            a primary;+ b errant=1                         | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
-            a primary;+ b errant=1;  + c                   | true  | c | NOT_PRIMARY    | INCOMPLETE_DATA
+            a primary;+ b errant=1                         | true  | b | NOT_PRIMARY    | OK
             a primary tag=reused-gtids;+ b                 | true  | b | NOT_PRIMARY    | INCOMPLETE_DATA
             a primary tag=data-error=1062;+ b              | true  | a | OK             | NOT_REPLICATING
             a primary;+ b maintenance                      | true  | b | NOT_PRIMARY    | OK

@@ -21,7 +21,7 @@ class RouteRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             a;+ b;+ c                                                      | b c
             a;+ b filtered tag=incomplete-data=filtered;+ c                | c
-            a;+ b tag=data-error=1062;+ c errant=1                         | a
+            a;+ b tag=data-error=1062;+ c filtered                         | a
             a refused;+ b io-error filtered;+ c io-error                   | c
             a refused;+ b io-error tag=data-error=1032;+ c io-error        | c
             a;+ b tag=incomplete-data=gap;+ c                              | c
