@@ -29,11 +29,13 @@ import io.quorate.service.Failures;
 import io.quorate.service.api.HraftdJson;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * proposed to the local log, which forwards it to the leader, and is answered once this node has applied it.
  */
 final class KeyRoutes {
+
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(3);
+    private static final long RETRY_MILLIS = 100;
 
     /** Carries the key's version after a read, and the new revision after a write. */
     static final String VERSION_HEADER = "X-Quorate-Version";
@@ -118,9 +123,7 @@ final class KeyRoutes {
             case "stale" -> localRead.execute();
             case "leader" -> readOnLeader(request, localRead);
             case "linearizable" ->
-                nodeCluster
-                        .get()
-                        .readBarrier()
+                readBarrier(nodeCluster.get(), System.nanoTime() + ELECTION_WAIT.toNanos())
                         .exceptionally(failure -> {
                             throw new LogUnavailable("this node cannot confirm that its keys are current ("
                                     + Failures.cause(failure).getMessage()
@@ -131,6 +134,16 @@ final class KeyRoutes {
                 throw new BadRequest(
                         "consistency '" + consistency + "' is unknown; expected stale, leader or linearizable");
         };
+    }
+
+    /** Tries again until the deadline, so that an election only delays a read. */
+    private static CompletionStage<Void> readBarrier(NodeCluster nodes, long deadlineNanos) {
+        return nodes.readBarrier()
+                .exceptionallyComposeAsync(
+                        failure -> System.nanoTime() - deadlineNanos < 0
+                                ? readBarrier(nodes, deadlineNanos)
+                                : CompletableFuture.failedFuture(failure),
+                        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /** Reads locally if this node is the leader, and otherwise forwards the request to the leader. */
