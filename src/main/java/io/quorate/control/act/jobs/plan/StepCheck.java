@@ -83,7 +83,8 @@ public final class StepCheck {
     }
 
     private static boolean isUnexpected(Finding finding, JobCluster work) {
-        if (ABOUT_JOBS.stream().anyMatch(finding::is)) {
+        // A missing write probe endangers no step, and its finding moves to each new primary.
+        if (ABOUT_JOBS.stream().anyMatch(finding::is) || finding.is(FindingCode.WRITE_PROBE_UNAVAILABLE)) {
             return false;
         }
         Set<InstanceKey> outOfService = work.serversOutOfService();
