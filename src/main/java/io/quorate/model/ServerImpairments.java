@@ -76,7 +76,7 @@ public record ServerImpairments(
                 lockWait,
                 Optional.empty(),
                 /* lacksRewindPrivileges= */ false,
-/* lacksSyncingPrivilege= */ false,
+                /* lacksSyncingPrivilege= */ false,
                 Optional.empty(),
                 Optional.empty());
     }
@@ -131,7 +131,7 @@ public record ServerImpairments(
                 lockWait,
                 stalePasswords,
                 lacksRewindPrivileges,
-lacksSyncingPrivilege,
+                lacksSyncingPrivilege,
                 stall,
                 obstacles);
     }

@@ -238,6 +238,7 @@ class ChangeDuringRoleChangeTest {
     void aFailoverDoesNotWaitForTransactionsThatItsDonorHasLostInARestart(Flavor flavor) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
             sim.addCluster("db1", "db2", "db3");
             script.start();
             sim.setPromotionRule("db3", PromotionRule.MUST_NOT);

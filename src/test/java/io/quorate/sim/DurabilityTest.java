@@ -243,6 +243,7 @@ class DurabilityTest {
                             new ServerLocation(server.name().equals("db4") ? "west" : "east", "", "")));
             sim.addLoad(Duration.ofMillis(100));
             sim.start();
+            setPolicy(sim, "preferRemote", "false");
             setPolicy(sim, "durability", "lossless");
             awaitRecord(sim, "db1", 1, "db2", "db3");
 

@@ -489,7 +489,8 @@ class LosslessFailoverTest {
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(7)))
                     .isFalse();
-            assertThat(sim.awaitRecovery().result().orElseThrow().errors()).hasSize(1);
+            assertThat(sim.recoveries()).isEmpty();
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
         });
     }
 

@@ -175,6 +175,8 @@ class RecoveryCostTest {
                     sim.sleep(SEVERAL_PROBES);
 
                     failOver(sim);
+                    sim.await(sim.recover("db1", Optional.of("db2")));
+                    sim.sleep(SEVERAL_PROBES);
 
                     assertThat(cost(sim).reason()).isEqualTo(Reason.NOT_REPLICATED);
                     assertNames(cost(sim), write);

@@ -128,6 +128,7 @@ class RequiredGtidsTest {
     void theNextLeaderReportsWhatOnlyALostCandidateHad(Flavor flavor) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
             sim.addCluster("db1", "db2", "db3");
             script.start();
             sim.faults().beforeStatement(on("db2", Kind.RESET_REPLICATION), () -> {

@@ -3,6 +3,7 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Simulation;
@@ -22,6 +23,8 @@ class LostCandidateTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static SimCluster start(Simulation sim, Flavor flavor, String... replicas) {
+        // By default, a failover that knows of such a loss in time is refused.
+        sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
         SimCluster cluster = new SimCluster(sim, flavor, replicas);
         sim.addReplica("below", "best");
         sim.start();

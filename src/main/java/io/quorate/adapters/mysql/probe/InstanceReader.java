@@ -127,7 +127,7 @@ public final class InstanceReader {
                 probe.lockWait(),
                 stalePasswords,
                 missing.isAnyForRewind(),
-missing.isAnyForSyncing(),
+                missing.isAnyForSyncing(),
                 stallReader.read(
                         channels,
                         gtids.executed(),
@@ -381,7 +381,7 @@ missing.isAnyForSyncing(),
                             List.copyOf(Privileges.missingPrivileges(grants, probe.version())),
                             !RewindRequirements.missingPrivileges(grants, probe.version())
                                     .isEmpty(),
-!new Privileges(grants).allows(ServerGrant.SYNCING, probe.version()));
+                            !new Privileges(grants).allows(ServerGrant.SYNCING, probe.version()));
         });
     }
 }
