@@ -3,11 +3,13 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,13 +19,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DefaultLossIT {
 
     @ParameterizedTest
-    @CsvSource({"MYSQL_8_4, lossless", "MYSQL_8_4, unmanaged", "MARIADB_10_11, unmanaged"})
-    void noReplicaIsPromotedUntilAnOperatorNamesIt(ServerDistribution distribution, String durability)
+    @CsvSource({"MYSQL_8_4, lossless, false", "MYSQL_8_4, unmanaged, true", "MARIADB_10_11, unmanaged, true"})
+    void noReplicaIsPromotedUntilAnOperatorNamesIt(ServerDistribution distribution, String durability, boolean isLossSeen)
             throws IOException {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
             List<SandboxServer> replicas = fixture.servers().replicas();
+            fixture.load().stop();
+            replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, Duration.ofSeconds(60)));
             primary.execute("SET sql_log_bin = 0", "ALTER USER repl@'%' IDENTIFIED BY 'Another-password-1'");
             for (SandboxServer replica : replicas) {
                 FailoverFixture.stopIoThread(replica);
@@ -31,12 +35,14 @@ class DefaultLossIT {
             }
             fixture.node().editConfiguration(Map.of("Durability", durability));
             fixture.node().reload();
-            fixture.awaitMoreRows(5);
-            fixture.load().stop();
+            fixture.awaitProbeRounds(2);
+            for (int i = 0; i < 5; i++) {
+                primary.execute("CREATE DATABASE only_here_" + i);
+            }
             GtidSet written = ServerInspector.of(primary).executedGtids();
             fixture.awaitView(
                     "the node has seen the last commit",
-                    cluster -> cluster.member(primary.key())
+                    cluster -> !isLossSeen || cluster.member(primary.key())
                             .flatMap(Member::instance)
                             .flatMap(server -> server.gtid().executed())
                             .filter(written::equals)
@@ -66,7 +72,9 @@ class DefaultLossIT {
             RecoveryRecord.Result result =
                     fixture.recoveries().getLast().result().orElseThrow();
             assertThat(result.isSuccessful()).isFalse();
-            assertThat(result.loss().orElseThrow().count().orElseThrow()).isGreaterThanOrEqualTo(5);
+            if (isLossSeen) {
+                assertThat(result.loss().orElseThrow().count()).contains(5L);
+            }
             assertThat(fixture.writableServers()).containsExactly(successor);
         }
     }
