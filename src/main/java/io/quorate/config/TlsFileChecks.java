@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Checks that the certificate and key files named in a configuration can be read and used. */
 public final class TlsFileChecks {
@@ -44,8 +45,9 @@ public final class TlsFileChecks {
 
     static List<Finding> of(Configuration configuration, Path directory, Passphrases passphrases) {
         TlsFileChecks checks = new TlsFileChecks(configuration);
-        return checks.uses.stream()
-                .flatMap(use -> checks.check(use, directory, passphrases).stream())
+        return Stream.concat(
+                        checks.uses.stream().flatMap(use -> checks.check(use, directory, passphrases).stream()),
+                        ProxyFileChecks.of(configuration, directory, passphrases))
                 .distinct()
                 .toList();
     }

@@ -55,7 +55,11 @@ public final class Remedies {
             case 1203 -> "Raise max_user_connections, or the account's own MAX_USER_CONNECTIONS";
             case 1226 -> "Remove the limit with ALTER USER ... WITH " + resourceOption(message) + " 0";
             case 1461 -> "Raise max_prepared_stmt_count";
-            case 1524 -> message.contains("_password") ? CHANGE_PLUGIN : "";
+            // MySQL answers an unknown account with a plugin that it picks at random.
+            case 1524 ->
+                message.contains("_password")
+                        ? "The account may not exist for this host. If it does: " + CHANGE_PLUGIN
+                        : "";
             case 1665 -> "Set binlog_format to ROW or MIXED";
             case 1820, 1862 -> "Renew the password with ALTER USER ... IDENTIFIED BY ... PASSWORD EXPIRE NEVER";
             case 1872 ->

@@ -249,7 +249,7 @@ public final class PrepareCommand implements Callable<Integer> {
                         TopologyKeys.MYSQL_TOPOLOGY_USER,
                         TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
                         accountHosts,
-                        KnownHosts.of(clients, servers),
+                        KnownHosts.of(clients, servers).with(settings.bindAddress()),
                         grants),
                 replicationAccount,
                 settings.nameResolution().ownName(),

@@ -128,6 +128,13 @@ final class AdminSessions implements AutoCloseable {
                         : ". The server is not running, or it listens only on its own host, as with a distribution's bind-address = 127.0.0.1. Start it, or add --ssh to use its local socket");
     }
 
+    /** The address from which the server sees this machine connect; empty for its local socket. */
+    Optional<String> localAddress(InstanceKey key) {
+        return tunnels.isPresent()
+                ? Optional.empty()
+                : settings.bindAddress().map(KnownHosts::text).or(() -> KnownHosts.localAddressTowards(key));
+    }
+
     Session to(InstanceKey key) {
         return Objects.requireNonNull(connections.get(key));
     }

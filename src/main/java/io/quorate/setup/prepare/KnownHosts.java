@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The hosts from which an account logs in. They are IP addresses, because a server matches a name only if it uses
@@ -45,6 +46,15 @@ public record KnownHosts(List<String> addresses, List<String> unresolved) {
             }
         }
         return new KnownHosts(List.copyOf(addresses), List.copyOf(unresolved));
+    }
+
+    /** Adds the address from which the configuration makes a node connect. */
+    public KnownHosts with(Optional<InetAddress> bindAddress) {
+        return new KnownHosts(
+                Stream.concat(addresses.stream(), bindAddress.map(KnownHosts::text).stream())
+                        .distinct()
+                        .toList(),
+                unresolved);
     }
 
     /** Empty without a route. Connecting a datagram socket sends nothing. */

@@ -202,9 +202,10 @@ final class RotationServers {
     void verifyLogin(ServerAccount server, Secret password) throws Delay {
         try {
             List<Row> usable = sessions.to(server.key())
-                    .query(
-                            "SELECT user, host FROM mysql.user WHERE user IN ('', " + SqlText.quoteWithEscapes(user)
-                                    + ") AND SUBSTRING_INDEX(USER(), '@', -1) LIKE CONVERT(host USING utf8) COLLATE utf8_general_ci");
+                    .query("SELECT user, host FROM mysql.user WHERE user IN ('', " + SqlText.quoteWithEscapes(user)
+                            + ") AND SUBSTRING_INDEX(USER(), '@', -1) LIKE CONVERT(host USING utf8) COLLATE utf8_general_ci"
+                            + " OR user = " + SqlText.quoteWithEscapes(user) + " AND host = "
+                            + SqlText.quote(sessions.localAddress(server.key()).orElse("localhost")));
             if (usable.isEmpty()
                     || !usable.stream()
                             .allMatch(row -> server.accounts().stream()

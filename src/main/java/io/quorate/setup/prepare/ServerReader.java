@@ -162,7 +162,7 @@ final class ServerReader {
     /** Whether a login from this host would use the account. {@code USER()} has the host's name, if it has one. */
     private boolean isUsable(Row account) {
         return account.isYes("is_usable")
-                || (goal.ssh().isEmpty() && KnownHosts.localAddressTowards(key).equals(account.text("host")));
+                || sessions.localAddress(key).equals(Optional.of(account.textOrEmpty("host")));
     }
 
     private Map<String, String> origins() throws SQLException {

@@ -90,7 +90,7 @@ class DayTwoIT {
     }
 
     private void addAServer() throws Exception {
-        prepare(List.of("db4"), "db4.example.com=north");
+        prepare(List.of("db4"), "db1.example.com db2.example.com db3.example.com db4.example.com=north");
         type("Add a server");
         shop = new Cluster("shop", List.of("db1", "db2", "db3", "db4"), shop.port());
     }

@@ -35,7 +35,7 @@ class PrepareOverSshIT {
                     scp quorate-setup/servers/db1.example.com.cnf root@db1.example.com:%szz-quorate.cnf
                     ssh root@db1.example.com systemctl restart %s
                     """;
-            page.run("quorate init node1.example.com", 0);
+            page.run("quorate init db1.example.com", 0);
 
             assertThat(page.run(NO_PASSWORD + PREPARE, 1)).contains("bind-address", "--ssh");
             assertThat(page.run(NO_PASSWORD + PREPARE + " --ssh --socket /run/none.sock", 1))
@@ -46,8 +46,12 @@ class PrepareOverSshIT {
                     .contains("port 3306");
 
             assertThat(page.run(PREPARE + " --ssh </dev/null", 3)).contains(optionFolder + vendorFile);
-            assertThat(server.queryOne("SHOW CREATE USER quorate").orElseThrow())
-                    .contains("PASSWORD EXPIRE NEVER");
+            if (distribution.isMariaDb()) {
+                page.run(
+                        "ssh root@db1.example.com 'install -o mysql -m 600 /dev/stdin /etc/mysql/quorate-tls.pem'"
+                                + " < quorate-setup/servers/db1.example.com.pem",
+                        0);
+            }
 
             page.run(install.formatted("/etc/mysql/conf.d/", service), 0);
             assertThat(page.run(PREPARE + " --ssh </dev/null", 3))
@@ -59,6 +63,13 @@ class PrepareOverSshIT {
                     + (distribution.isMariaDb() ? "" : "WITH caching_sha2_password ") + "BY 'secret'");
             page.run(install.formatted(optionFolder, service), 0);
             page.run("QUORATE_MYSQL_ADMIN_PASSWORD=secret " + PREPARE + " --ssh", 0);
+            assertThat(server.queryOne("SHOW CREATE USER "
+                                    + server.queryOne(
+                                                    "SELECT CONCAT('quorate@', QUOTE(host)) FROM mysql.user WHERE user = 'quorate'")
+                                            .orElseThrow())
+                            .orElseThrow())
+                    .contains("REQUIRE SSL", "PASSWORD EXPIRE NEVER");
+            assertThat(server.queryOne("SELECT @@bind_address").orElseThrow()).matches("127\\.0\\.0\\.1,[\\d.]+");
             assertThat(page.run(NO_PASSWORD + PREPARE + " --ssh", 1)).contains("--admin-user");
             assertThat(page.run("QUORATE_MYSQL_ADMIN_PASSWORD=secret " + PREPARE, 1))
                     .contains("--ssh");

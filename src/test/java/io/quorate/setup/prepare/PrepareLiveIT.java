@@ -127,6 +127,8 @@ class PrepareLiveIT {
 
             assertThat(prepare.on(servers, "--yes", "--enable-gtids").expect(1).output())
                     .contains("semi-sync");
+            assertThat(servers.get(2).queryOne("SELECT @@super_read_only")).contains("1");
+            servers.get(2).execute("SET GLOBAL super_read_only = OFF");
             enableSemiSync(servers.get(2));
             assertThat(prepare.on(servers.subList(0, 2), "--yes", "--enable-gtids")
                             .expect(1)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.command.PrepareCommand;
+import io.quorate.demo.sandbox.ClientAddress;
 import io.quorate.demo.sandbox.SandboxServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -36,13 +37,22 @@ final class PrepareRun {
     }
 
     final Map<String, Object> settings = new HashMap<>(Map.of(
-            "MySQLTopologyUser", "orc",
-            "MySQLTopologyPassword", TOPOLOGY_PASSWORD,
-            "ReplicationUser", "copier",
-            "ReplicationPassword", REPLICATION_PASSWORD,
-            "MySQLHostnameResolveMethod", "report_host",
-            "MySQLConnectTimeoutSeconds", 10,
-            "Durability", "lossless"));
+            "MySQLTopologyUser",
+            "orc",
+            "MySQLTopologyPassword",
+            TOPOLOGY_PASSWORD,
+            "ReplicationUser",
+            "copier",
+            "ReplicationPassword",
+            REPLICATION_PASSWORD,
+            "MySQLHostnameResolveMethod",
+            "report_host",
+            "MySQLConnectTimeoutSeconds",
+            10,
+            "MySQLTopologyBindAddress",
+            ClientAddress.forNodes(),
+            "Durability",
+            "lossless"));
 
     final Map<String, String> environment = new HashMap<>(Map.of("QUORATE_MYSQL_ADMIN_PASSWORD", ""));
 

@@ -62,7 +62,7 @@ class PrepareSafetyIT {
         isMariaDb = distribution.isMariaDb();
         ServerSpec stock = ServerSpec.stock(distribution).with("report-host=127.0.0.1", "log-bin=logs");
         ServerSpec spec = isMariaDb
-                ? stock.with("log-slave-updates=ON", "gtid-strict-mode=ON", "sync-binlog=1")
+                ? stock.with("log-slave-updates=ON", "gtid-strict-mode=ON", "sync-binlog=1", "binlog-format=ROW")
                 : stock.with("gtid-mode=ON", "enforce-gtid-consistency=ON");
         servers = PAIRS.computeIfAbsent(
                 distribution,
@@ -85,7 +85,7 @@ class PrepareSafetyIT {
                     "SET GLOBAL read_only = OFF",
                     "DROP DATABASE IF EXISTS shop",
                     "DROP DATABASE IF EXISTS quorate",
-                    "DROP USER IF EXISTS orc, copier, repl, app",
+                    "DROP USER IF EXISTS orc@'127.0.0.1', orc@'127.0.0.2', copier@'127.0.0.1', repl, app",
                     "DELETE FROM mysql.time_zone_name",
                     isMariaDb ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
             if (isMariaDb) {
@@ -288,9 +288,8 @@ class PrepareSafetyIT {
     void addsTheWriteProbeTableToAPreparedCluster(ServerDistribution distribution) throws IOException {
         use(distribution);
         prepare.on(servers, "--yes", "--with", "write-probe").expect(0);
-        prepare.on(servers, "--yes", "--replicate").expect(0);
+        prepare.on(servers, "--yes", "--replicate", "--without", "write-probe").expect(0);
         assertThat(servers).noneMatch(PrepareStockIT::hasProbeTable);
-        prepare.settings.put("ReplacePrimaryThatCannotWrite", true);
 
         prepare.on(servers, "--yes").expect(0);
 

@@ -78,6 +78,8 @@ public final class PasswordReader {
         if (!privileges.allows(ServerGrant.PASSWORD_HASHES, probe.version())
                 || !privileges.allows(ServerGrant.MARIADB_PASSWORD_HASHES, probe.version())
                 || probe.version().isBinlogServer()) {
+            // MariaDB shows no grants for an account that is gone.
+            sessionAccount = Optional.of(List.of());
             replicaRefusal = Optional.empty();
             result = Optional.empty();
             return result;

@@ -13,9 +13,4 @@ import java.util.Optional;
  * @param caFile with {@code REQUIRED}, the CAs that may have signed ProxySQL's certificate, which can then have any name. If empty,
  *     the JDK's trust store applies and the certificate must name the host.
  */
-record AdminLogin(InstanceKey address, String user, Secret password, SslMode sslMode, Optional<Path> caFile) {
-
-    AdminLogin(InstanceKey address, String user, Secret password, boolean requiresTls, Optional<Path> caFile) {
-        this(address, user, password, requiresTls ? SslMode.REQUIRED : SslMode.PREFERRED, caFile);
-    }
-}
+record AdminLogin(InstanceKey address, String user, Secret password, SslMode sslMode, Optional<Path> caFile) {}
