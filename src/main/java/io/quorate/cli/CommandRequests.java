@@ -65,7 +65,7 @@ final class CommandRequests {
         requireSupportedPlanOptions(command);
         ErasureConfirmation erasure = new ErasureConfirmation(terminal, commandArguments, output.style());
         erasure.requireYesWithoutTerminal(command, output.isLegacySyntax());
-        if (CopyCommand.appliesTo(command, commandArguments)) {
+        if (CopyCommand.appliesTo(command, commandArguments, terminal)) {
             return new CopyCommand(terminal, commandArguments, erasure).run(command, path);
         }
         if (erasure.asks(command)) {

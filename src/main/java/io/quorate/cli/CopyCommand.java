@@ -47,10 +47,14 @@ final class CopyCommand {
         this.client = QuorateClient.forOneQuestion(settings);
     }
 
-    static boolean appliesTo(Command command, CommandArguments arguments) {
+    /** A script's rewind without {@code --yes} is a single request, because a plan's ID would confirm it. */
+    static boolean appliesTo(Command command, CommandArguments arguments, Terminal terminal) {
         boolean showsCopy = switch (command.name()) {
             case "add-replica", "rebuild" -> true;
-            case "rejoin" -> arguments.isSet(Option.REWIND) || arguments.isSet(Option.CLONE);
+            case "rejoin" ->
+                arguments.isSet(Option.CLONE)
+                        || (arguments.isSet(Option.REWIND)
+                                && (terminal.canAskOnErrorStream() || arguments.isSet(Option.YES)));
             default -> false;
         };
         return showsCopy && !arguments.has(Option.DRY_RUN);

@@ -34,7 +34,9 @@ record ErasureConfirmation(Terminal terminal, CommandArguments arguments, Style 
      */
     void requireYesWithoutTerminal(Command command, boolean isLegacySyntax) {
         boolean isOrchestratorCommand = isLegacySyntax && command.name().equals("gtid-errant-reset-master");
-        if (lacksConsent(command) && !terminal.canAskOnErrorStream() && !isOrchestratorCommand) {
+        // Without a plan ID, the node rewinds only with proof. Demanding --yes would make scripts confirm every rewind.
+        boolean isRewind = arguments.isSet(Option.REWIND) && !arguments.isSet(Option.CLONE);
+        if (lacksConsent(command) && !terminal.canAskOnErrorStream() && !isOrchestratorCommand && !isRewind) {
             throw new UsageError(command.name() + " erases data, and there is no terminal to ask for confirmation;"
                     + " nothing was done. Review the plan with --dry-run, then add --yes");
         }

@@ -20,8 +20,8 @@ class DefaultLossIT {
 
     @ParameterizedTest
     @CsvSource({"MYSQL_8_4, lossless, false", "MYSQL_8_4, unmanaged, true", "MARIADB_10_11, unmanaged, true"})
-    void noReplicaIsPromotedUntilAnOperatorNamesIt(ServerDistribution distribution, String durability, boolean isLossSeen)
-            throws IOException {
+    void noReplicaIsPromotedUntilAnOperatorNamesIt(
+            ServerDistribution distribution, String durability, boolean isLossSeen) throws IOException {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
@@ -42,11 +42,12 @@ class DefaultLossIT {
             GtidSet written = ServerInspector.of(primary).executedGtids();
             fixture.awaitView(
                     "the node has seen the last commit",
-                    cluster -> !isLossSeen || cluster.member(primary.key())
-                            .flatMap(Member::instance)
-                            .flatMap(server -> server.gtid().executed())
-                            .filter(written::equals)
-                            .isPresent());
+                    cluster -> !isLossSeen
+                            || cluster.member(primary.key())
+                                    .flatMap(Member::instance)
+                                    .flatMap(server -> server.gtid().executed())
+                                    .filter(written::equals)
+                                    .isPresent());
 
             primary.kill();
             for (SandboxServer replica : replicas) {

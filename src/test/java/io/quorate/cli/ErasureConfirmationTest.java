@@ -92,7 +92,6 @@ class ErasureConfirmationTest {
                 "rebuild db3 --erase",
                 "rebuild db3 --erase --plan p1",
                 "rejoin db3 --clone",
-                "rejoin db3 --rewind",
                 "gtid-errant-reset-master db3",
                 "-c rebuild -i db3 --erase"
             })
@@ -103,6 +102,14 @@ class ErasureConfirmationTest {
 
         assertThat(node.paths()).isEmpty();
         assertThat(script.stderr()).contains("--yes");
+    }
+
+    @Test
+    void aScriptsRewindWithoutYesConfirmsNoPlan() {
+        assertThat(run(RecordedTerminal.nonInteractive(), "rejoin db3 --rewind"))
+                .isZero();
+
+        assertThat(changes()).singleElement().asString().doesNotContain("planId");
     }
 
     @Test
