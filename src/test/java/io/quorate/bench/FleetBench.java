@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /**
  * Measures node processes with default settings that monitor a large fleet: many simulated clusters and one real
  * cluster, each a primary with three replicas. The steady state is measured first. Then a third of the simulated
- * clusters stop responding, and 2 s later the real primary is killed.
+ * clusters stop responding, and 2 s later the real primary is killed. Last, {@link TlsCost} is measured.
  *
  * <p>Arguments, each as {@code name=value}, with defaults in parentheses:
  *
@@ -45,6 +45,7 @@ import java.util.stream.Stream;
  *   <li>{@code log}: a file for the leader's output
  *   <li>{@code against}: the folder of another build, which is measured after this one
  *   <li>{@code restart} (false): restart the nodes after the discovery
+ *   <li>{@code only}: {@code tls} measures only the cost of TLS
  * </ul>
  */
 public final class FleetBench {
@@ -64,14 +65,18 @@ public final class FleetBench {
                 "flags=",
                 "log=",
                 "against=",
-                "restart=false");
+                "restart=false",
+                "only=");
     }
 
-    public static void main(String[] args) throws IOException, SQLException, TimeoutException {
+    public static void main(String[] args) throws IOException, SQLException, TimeoutException, InterruptedException {
         FleetBench bench = new FleetBench(args);
         for (Path installation : Installations.prepare(List.of(bench.options.text("against")))) {
-            bench.run(installation);
+            if (!bench.options.text("only").equals("tls")) {
+                bench.run(installation);
+            }
         }
+        bench.measureTls();
         System.exit(0);
     }
 
@@ -151,12 +156,28 @@ public final class FleetBench {
         }
     }
 
+    private void measureTls() throws IOException, InterruptedException {
+        Report.begin("TLS, on one node: " + options);
+        new TlsCost(
+                        options.number("servers"),
+                        Duration.ofSeconds(options.number("warmup")),
+                        Duration.ofSeconds(options.number("seconds")),
+                        fleet -> nodeOptions(Installations.own(), fleet.primaries(_ -> true).stream(), 1),
+                        Path.of(options.text("jdk")))
+                .report();
+    }
+
     private NodeOptions nodeOptions(Path installation, SimulatedFleet fleet, SandboxTopology realCluster) {
-        String seeds = Stream.concat(
+        return nodeOptions(
+                installation,
+                Stream.concat(
                         Stream.of(realCluster.primary().key()),
-                        fleet.primaries(cluster -> options.number("clients") == 0).stream())
-                .map(InstanceKey::toString)
-                .collect(Collectors.joining("\", \"", "[\"", "\"]"));
+                        fleet.primaries(_ -> options.number("clients") == 0).stream()),
+                options.number("nodes"));
+    }
+
+    private NodeOptions nodeOptions(Path installation, Stream<InstanceKey> seedKeys, int nodeCount) {
+        String seeds = seedKeys.map(InstanceKey::toString).collect(Collectors.joining("\", \"", "[\"", "\"]"));
         NodeOptions commonOptions = new NodeOptions(
                         PauseReport.nodeCommand(installation, options.text("jdk"), options.text("flags")), Map.of())
                 .with("MySQLTopologyUser", "\"quorate\"")
@@ -164,7 +185,7 @@ public final class FleetBench {
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with("DiscoverySeeds", seeds);
-        return options.number("nodes") == 1
+        return nodeCount == 1
                 ? commonOptions.with("RaftEnabled", "false")
                 : commonOptions.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
     }
@@ -271,7 +292,7 @@ public final class FleetBench {
         }
     }
 
-    private static void await(QuorateCluster nodeProcesses, String description, BooleanSupplier condition) {
+    static void await(QuorateCluster nodeProcesses, String description, BooleanSupplier condition) {
         nodeProcesses.await(description, LIMIT, () -> {
             Waiting.pause(Duration.ofMillis(100));
             return condition.getAsBoolean();

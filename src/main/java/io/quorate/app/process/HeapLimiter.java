@@ -20,7 +20,7 @@ public final class HeapLimiter {
     private static final long LARGE_HEAP_BYTES = 80L << 20;
 
     private static final long BASE_LIVE_BYTES = 32L << 20;
-    private static final long LIVE_BYTES_PER_SERVER = 24L << 10;
+    private static final long LIVE_BYTES_PER_SERVER = 48L << 10;
 
     private static final int MEASURED_SECONDS = 60;
 
@@ -37,7 +37,7 @@ public final class HeapLimiter {
                 .findFirst();
     }
 
-    /** The live data of a node that monitors so many servers, without TLS. */
+    /** The live data of a node that monitors so many servers, with TLS, which takes half of the share of each. */
     public static long estimateLiveBytes(int servers) {
         return BASE_LIVE_BYTES + servers * LIVE_BYTES_PER_SERVER;
     }

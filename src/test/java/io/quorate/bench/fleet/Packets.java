@@ -16,6 +16,8 @@ final class Packets {
      */
     private static final int CAPABILITIES = 0x010BA205;
 
+    static final int CLIENT_SSL = 0x800;
+
     private static final int AUTOCOMMIT = 2;
     private static final int MORE_RESULTS = 8;
     private static final byte UTF8MB4 = (byte) 255;
@@ -42,14 +44,16 @@ final class Packets {
         return out.flip();
     }
 
-    void writeHandshake(int connectionId) {
+    void writeHandshake(int connectionId, boolean offersTls) {
         beginPacket()
                 .put((byte) 10)
                 .put(utf8(SimulatedServer.VERSION + "\0"))
                 .putInt(connectionId)
                 .put(utf8("saltsalt\0"));
-        out.putShort((short) CAPABILITIES).put(UTF8MB4).putShort((short) status).putShort((short)
-                (CAPABILITIES >>> 16));
+        out.putShort((short) (CAPABILITIES | (offersTls ? CLIENT_SSL : 0)))
+                .put(UTF8MB4)
+                .putShort((short) status)
+                .putShort((short) (CAPABILITIES >>> 16));
         out.put((byte) 21).put(new byte[10]).put(utf8("saltsaltsalt\0mysql_native_password\0"));
         endPacket();
     }

@@ -25,20 +25,26 @@ public final class SimulatedFleet implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
 
     public SimulatedFleet(int clusters) throws IOException {
+        this(clusters, List.of());
+    }
+
+    /** @param tlsFiles the certificate and the key with which the servers offer TLS; empty for no TLS */
+    public SimulatedFleet(int clusters, List<Path> tlsFiles) throws IOException {
         this.clusters = clusters;
         for (int firstCluster = 0; firstCluster < clusters; firstCluster += CLUSTERS_PER_PROCESS) {
-            processes.add(new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            "-Xmx128m",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Simulator.class.getName(),
-                            Integer.toString(port),
-                            Integer.toString(firstCluster),
-                            Integer.toString(Math.min(CLUSTERS_PER_PROCESS, clusters - firstCluster)))
+            List<String> command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Xmx128m",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    Simulator.class.getName(),
+                    Integer.toString(port),
+                    Integer.toString(firstCluster),
+                    Integer.toString(Math.min(CLUSTERS_PER_PROCESS, clusters - firstCluster))));
+            tlsFiles.forEach(file -> command.add(file.toString()));
+            processes.add(new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start());
         }

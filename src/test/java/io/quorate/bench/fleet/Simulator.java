@@ -1,5 +1,6 @@
 package io.quorate.bench.fleet;
 
+import io.quorate.base.tls.TlsContexts;
 import io.quorate.model.InstanceKey;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,12 +27,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /**
  * Simulates MySQL clusters, each with a primary and three replicas, on one thread. Each line of standard input is a
  * command, answered with a number on standard output. Exits when standard input is closed.
  *
- * <p>Arguments: port, number of the first cluster, number of clusters.
+ * <p>Arguments: port, number of the first cluster, number of clusters, and for TLS a certificate and its key.
  */
 public final class Simulator {
     static final int CLUSTER_SIZE = 4;
@@ -44,10 +47,14 @@ public final class Simulator {
     private final Packets out = new Packets();
     private final SimulatedSql sql = new SimulatedSql(out);
     private final Map<SelectionKey, byte[]> partialPackets = new HashMap<>();
+    private final ByteBuffer encrypted = ByteBuffer.allocate(1 << 15);
+    private final Map<SelectionKey, TlsSession> tlsSessions = new HashMap<>();
+    private final Optional<SSLContext> tls;
     private int connectionCount;
     private long pingCount;
 
-    private Simulator(int port, int firstCluster, int clusters) throws IOException {
+    private Simulator(int port, int firstCluster, int clusters, Optional<SSLContext> tls) throws IOException {
+        this.tls = tls;
         for (int clusterNumber = firstCluster; clusterNumber < firstCluster + clusters; clusterNumber++) {
             List<SimulatedServer> cluster = new ArrayList<>();
             for (int id = clusterNumber * CLUSTER_SIZE; cluster.size() < CLUSTER_SIZE; id++) {
@@ -66,8 +73,15 @@ public final class Simulator {
     }
 
     public static void main(String[] args) throws IOException {
+        Optional<SSLContext> tls = args.length > 3
+                ? Optional.of(TlsContexts.reloading(
+                        Optional.of(Path.of(args[3])),
+                        Optional.of(Path.of(args[4])),
+                        Optional.empty(),
+                        /* skipVerify= */ true))
+                : Optional.empty();
         Simulator simulator =
-                new Simulator(Integer.parseInt(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]));
+                new Simulator(Integer.parseInt(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]), tls);
         Thread reader = new Thread(() -> {
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                     .lines()
@@ -176,8 +190,8 @@ public final class Simulator {
                     .configureBlocking(false)
                     .register(selector, SelectionKey.OP_READ, server);
             out.reset(0);
-            out.writeHandshake(++connectionCount);
-            send(client);
+            out.writeHandshake(++connectionCount, tls.isPresent());
+            send(client, out.bytes());
         }
     }
 
@@ -186,13 +200,24 @@ public final class Simulator {
         SocketChannel client = (SocketChannel) key.channel();
         input.clear();
         Optional.ofNullable(partialPackets.remove(key)).ifPresent(input::put);
-        if (client.read(input) < 0) {
+        TlsSession session = tlsSessions.get(key);
+        if (client.read(session == null ? input : encrypted.clear()) < 0) {
             close(key);
             return;
+        }
+        if (session != null) {
+            send(client, session.decrypt(encrypted.flip(), input));
         }
         int length = input.getInt(0) & 0xFFFFFF;
         if (input.position() < 4 + length) {
             partialPackets.put(key, Arrays.copyOf(input.array(), input.position()));
+            return;
+        }
+        if (session == null && input.get(3) == 1 && (input.getInt(4) & Packets.CLIENT_SSL) != 0) {
+            // The request for TLS and the start of the handshake can arrive together.
+            TlsSession newSession = new TlsSession(tls.orElseThrow());
+            tlsSessions.put(key, newSession);
+            send(client, newSession.decrypt(input.flip().position(4 + length), encrypted.clear()));
             return;
         }
         out.reset(input.get(3) + 1);
@@ -207,18 +232,18 @@ public final class Simulator {
             pingCount++;
             out.writeOk();
         }
-        send(client);
+        send(client, session == null ? out.bytes() : session.encrypt(out.bytes()));
     }
 
     /** Busy-waiting is acceptable here, because a reply is far smaller than the socket's buffer. */
-    private void send(SocketChannel client) throws IOException {
-        ByteBuffer reply = out.bytes();
+    private static void send(SocketChannel client, ByteBuffer reply) throws IOException {
         while (reply.hasRemaining()) {
             client.write(reply);
         }
     }
 
-    private static void close(SelectionKey key) {
+    private void close(SelectionKey key) {
+        tlsSessions.remove(key);
         try {
             key.channel().close();
         } catch (IOException e) {
