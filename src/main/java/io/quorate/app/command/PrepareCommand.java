@@ -330,9 +330,8 @@ public final class PrepareCommand implements Callable<Integer> {
                 case RELAX_SYNCING -> config.get(RecoveryKeys.RELAX_SYNCING_DURING_CATCH_UP);
                 case PSEUDO_GTID -> config.get(PseudoGtidKeys.AUTO_PSEUDO_GTID);
                 case CLONE ->
-                    Set.of("clone", "rebuild").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN))
-                            || !config.get(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY)
-                                    .isEmpty();
+                    Set.of("rebuild", "rewind").contains(config.get(RecoveryKeys.AUTOMATIC_REJOIN))
+                            || config.isSetByUser(RecoveryKeys.ERRANT_TRANSACTIONS_DIRECTORY);
                 case REWIND -> config.get(RecoveryKeys.AUTOMATIC_REJOIN).equals("rewind");
                 case ADMIN_INTERFACE -> false;
             };
