@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real replica whose applier has stopped at a duplicate key. */
+@SuppressWarnings("JdkObsolete") // The HTTP client appends to a body on its own thread.
 class DuplicateKeyIT {
 
     private static final String VALUE = "alice@example.com";

@@ -126,6 +126,8 @@ class DurabilityIT {
                 distribution,
                 2,
                 servers -> Map.of(
+                        "DurabilityPreferRemote",
+                        false,
                         "InstancePollSeconds",
                         1,
                         "DetectDataCenterQuery",

@@ -281,7 +281,9 @@ class ReturningServersIT {
 
             replica.start();
 
-            RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
+            assertThat(fixture.awaitRecovery().successor()).isEmpty();
+            fixture.operator().read("recover/127.0.0.1/" + primary.port() + "/127.0.0.1/" + replica.port());
+            RecoveryRecord.Result result = fixture.awaitRecovery(2).result().orElseThrow();
             assertThat(rows.areAllPresentOn(replica)).isFalse();
             assertThat(result.loss().flatMap(RecoveryRecord.Loss::count)).contains(20L);
             assertThat(result.isSuccessful()).isFalse();
