@@ -78,7 +78,7 @@ public final class PasswordReader {
         if (!privileges.allows(ServerGrant.PASSWORD_HASHES, probe.version())
                 || !privileges.allows(ServerGrant.MARIADB_PASSWORD_HASHES, probe.version())
                 || probe.version().isBinlogServer()) {
-            // MariaDB shows no grants for an account that is gone.
+
             sessionAccount = Optional.of(List.of());
             replicaRefusal = Optional.empty();
             result = Optional.empty();
@@ -90,6 +90,10 @@ public final class PasswordReader {
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
+            }
+            if (SqlErrors.isAccessDenied(e)) {
+                // A session loses its privileges on schemas with its account.
+                sessionAccount = Optional.of(List.of());
             }
         }
         return result;
