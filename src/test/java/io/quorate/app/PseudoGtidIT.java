@@ -176,7 +176,8 @@ class PseudoGtidIT {
             fixture.server("low").execute(makeWritable, "CREATE TABLE app.extra (id INT PRIMARY KEY)");
             assertThat(fixture.expectRefusal("match/%s/%s", "low", "replica1"))
                     .contains("differ after")
-                    .contains(distribution.isMariaDb() ? "'GTID 0-" : "CREATE TABLE app.extra");
+                    .contains("of server " + fixture.server("low").port())
+                    .doesNotContain("app.extra");
             assertThat(fixture.sourceOf("low")).isEqualTo("replica3");
             if (distribution.isMariaDb()) {
                 // GTID strict mode requires increasing sequence numbers. After its local transaction, "low" therefore
