@@ -64,10 +64,17 @@ final class CertificateCheck implements HealthCheck {
         problem = expiries.stream()
                 .findFirst()
                 .map(first -> new HealthProblem(
-                        first.time().isBefore(criticalUntil) ? Code.CERTIFICATE_CRITICAL : Code.CERTIFICATE_EXPIRING,
+                        codeFor(first.time(), wallTime, criticalUntil),
                         expiries.stream()
                                 .map(expiry -> describe(expiry, wallTime))
                                 .collect(Collectors.joining("; "))));
+    }
+
+    private static Code codeFor(Instant expiry, Instant now, Instant criticalUntil) {
+        if (expiry.isBefore(now)) {
+            return Code.CERTIFICATE_EXPIRED;
+        }
+        return expiry.isBefore(criticalUntil) ? Code.CERTIFICATE_CRITICAL : Code.CERTIFICATE_EXPIRING;
     }
 
     private static String describe(Expiry expiry, Instant now) {

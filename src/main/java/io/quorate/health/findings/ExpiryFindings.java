@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** Turns the nodes' reports of expiring certificates and API tokens into findings. */
 final class ExpiryFindings {
 
-    static final Set<Code> CERTIFICATE_CODES = Set.of(Code.CERTIFICATE_EXPIRING, Code.CERTIFICATE_CRITICAL);
+    static final Set<Code> CERTIFICATE_CODES =
+            Set.of(Code.CERTIFICATE_EXPIRING, Code.CERTIFICATE_CRITICAL, Code.CERTIFICATE_EXPIRED);
 
     private ExpiryFindings() {}
 
@@ -33,7 +34,7 @@ final class ExpiryFindings {
                                         + " and its key. The node needs no restart."))
                 .withSubject(node)
                 .withSeverity(
-                        problem.code() == Code.CERTIFICATE_CRITICAL
+                        problem.code() != Code.CERTIFICATE_EXPIRING
                                 ? FindingSeverity.CRITICAL
                                 : FindingSeverity.WARNING);
     }

@@ -31,11 +31,9 @@ final class LeaderHealth {
                         .findFirst());
     }
 
-    /** The code of an expired certificate also covers the last days before the expiry. */
     private static boolean preventsRestart(HealthProblem problem) {
         return problem.code() == HealthProblem.Code.RELOAD_FAILED
-                || (problem.code() == HealthProblem.Code.CERTIFICATE_CRITICAL
-                        && problem.message().contains(" expired at "));
+                || problem.code() == HealthProblem.Code.CERTIFICATE_EXPIRED;
     }
 
     static Readiness applyTo(Optional<Defect> defect, Readiness readiness) {

@@ -42,7 +42,9 @@ public record HealthProblem(Code code, String message) {
         FILE_LIMIT_LOW(Impact.NONE),
         /** The backend is an SQL node of an NDB cluster, and the other SQL nodes do not see its tables. */
         BACKEND_NOT_SHARED(Impact.NONE),
-        /** A certificate has expired, or is about to. Connections that are open keep working. */
+        /** Connections that are open keep working. */
+        CERTIFICATE_EXPIRED(Impact.NONE),
+        /** A certificate is about to expire. */
         CERTIFICATE_CRITICAL(Impact.NONE),
         CERTIFICATE_EXPIRING(Impact.NONE),
         TOKEN_EXPIRING(Impact.NONE),

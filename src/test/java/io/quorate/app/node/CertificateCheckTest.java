@@ -58,9 +58,9 @@ class CertificateCheckTest {
         "30, 71, CERTIFICATE_EXPIRING",
         "30, 92, CERTIFICATE_EXPIRING",
         "30, 93, CERTIFICATE_CRITICAL",
-        "30, 101, CERTIFICATE_CRITICAL",
+        "30, 101, CERTIFICATE_EXPIRED",
         "0, 99,",
-        "0, 101, CERTIFICATE_CRITICAL"
+        "0, 101, CERTIFICATE_EXPIRED"
     })
     void theSeverityGrowsTowardsTheExpiry(int warningDays, int ageDays, Code expected) {
         assertThat(checkAfter(ageDays, HTTPS.formatted("short") + ", \"CertificateWarningDays\": " + warningDays)

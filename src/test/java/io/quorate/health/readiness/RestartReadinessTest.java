@@ -15,7 +15,7 @@ class RestartReadinessTest {
     @ParameterizedTest
     @CsvSource({
         "RELOAD_FAILED, '', true",
-        "CERTIFICATE_CRITICAL, the certificate node.crt expired at 2026-01-01T00:00:00Z, true",
+        "CERTIFICATE_EXPIRED, the certificate node.crt expired at 2026-01-01T00:00:00Z, true",
         "CERTIFICATE_CRITICAL, the certificate node.crt expires at 2036-01-01T00:00:00Z, false",
         "CLOCK_SKEW, '', false"
     })
