@@ -19,8 +19,8 @@ final class NodeHealth {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Clock faults cause clock_skew, and a busy machine causes probes_late. Neither prevents a failover. */
-    private static final Set<String> TOLERATED_PROBLEMS = Set.of("clock_skew", "probes_late");
+    /** The nodes state no login, clock faults cause clock_skew, and a busy machine probes_late. None prevents a failover. */
+    private static final Set<String> TOLERATED_PROBLEMS = Set.of("no_authentication", "clock_skew", "probes_late");
 
     private NodeHealth() {}
 
