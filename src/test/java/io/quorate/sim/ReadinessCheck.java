@@ -223,7 +223,7 @@ final class ReadinessCheck {
     /** These settings refuse a failover, or allow it, because of what the replicas have applied at the last moment. */
     private boolean dependsOnLag() {
         return cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
-                || cluster.checked().setting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS)
+                || cluster.checked().policy().recovery().constraints().refusesKnownLoss()
                 // A delayed replica that receives nothing more applies the commits that could not be copied from it.
                 || (forecast.obstacle().isPresent()
                         && cluster.checked().servers().stream().anyMatch(SimServer::isDelayed))

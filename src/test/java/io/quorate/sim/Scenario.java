@@ -125,17 +125,20 @@ final class Scenario {
                 plan.toString().replace("ClusterPlan[", "\n  ClusterPlan[").replace("Episode[", "\n    Episode["));
         sim.setFlavor(plan.flavor());
         sim.recordCoverage(plan.flavor() == Flavor.MARIADB ? Coverage.MARIADB : Coverage.MYSQL);
+        if (!usesAllDefaults()) {
+            sim.configure(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS, false);
+        }
         if (plan.isRecommended()) {
             RecommendedConfiguration.applyTo(sim);
             if (plan.seed() < Plan.FIRST_SEED_WITH_REWINDS) {
                 sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
             }
-            if (usesLosslessDefaults() && plan.seed() % 2 == 0) {
+            if (usesAllDefaults() && plan.seed() % 2 == 0) {
                 sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
             }
             sim.recordCoverage(Coverage.RECOMMENDED_CONFIGURATION);
         } else {
-            if (!usesLosslessDefaults()) {
+            if (!usesAllDefaults()) {
                 turnAutomationOff();
             }
             if (dice.oneIn(6)) {
@@ -166,8 +169,8 @@ final class Scenario {
     }
 
     /** Lower seeds keep the scenarios for which the mutants and the regressions name them. */
-    private boolean usesLosslessDefaults() {
-        return plan.seed() >= 5_000_000;
+    private boolean usesAllDefaults() {
+        return plan.seed() >= Plan.FIRST_SEED_WITH_ALL_DEFAULTS;
     }
 
     /** The clusters' policies then turn each part on by itself. */

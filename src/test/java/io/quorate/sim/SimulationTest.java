@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long FIXED_FIRST_SEED = 1;
-    private static final int FIXED_SEED_COUNT = 360;
-    private static final int REWIND_SEED_COUNT = 100;
+    private static final int FIXED_SEED_COUNT = 410;
+    private static final int SEEDS_PER_HIGHER_MILLION = 50;
     private static final int COMPARED_SEED_COUNT = 8;
 
     /**
@@ -66,7 +66,7 @@ class SimulationTest {
 
         boolean isFixed = firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT;
         LongStream seeds = LongStream.concat(
-                isFixed ? LongStream.concat(Mutants.seeds(), rewindSeeds()) : LongStream.empty(),
+                isFixed ? LongStream.concat(Mutants.seeds(), higherSeeds()) : LongStream.empty(),
                 LongStream.range(firstSeed, firstSeed + seedCount));
 
         SeedSeries series = SeedSeries.run(seeds.distinct().limit(seedCount).sorted(), threadCount());
@@ -85,9 +85,12 @@ class SimulationTest {
         }
     }
 
-    private static LongStream rewindSeeds() {
-        return LongStream.range(0, REWIND_SEED_COUNT / 2)
-                .flatMap(n -> LongStream.of(Plan.FIRST_SEED_WITH_REWINDS + n, Plan.FIRST_SEED_WITH_ENDED_WAITS + n));
+    private static LongStream higherSeeds() {
+        return LongStream.range(0, SEEDS_PER_HIGHER_MILLION)
+                .flatMap(n -> LongStream.of(
+                        Plan.FIRST_SEED_WITH_REWINDS + n,
+                        Plan.FIRST_SEED_WITH_ENDED_WAITS + n,
+                        Plan.FIRST_SEED_WITH_ALL_DEFAULTS + n));
     }
 
     @Test
