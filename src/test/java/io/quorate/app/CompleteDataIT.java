@@ -69,7 +69,7 @@ class CompleteDataIT {
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.replica(ReplicaSpec.named("filtered").with("binlog-ignore-db=app"))
                         .replica(ReplicaSpec.named("complete")),
-                SETTINGS)) {
+                Map.of("InstancePollSeconds", 1, "FailMasterPromotionOnKnownLoss", false))) {
             SandboxServer filteredReplica = fixture.server("filtered");
             SandboxServer completeReplica = fixture.server("complete");
             assertPredictedSuccessor(fixture, completeReplica);

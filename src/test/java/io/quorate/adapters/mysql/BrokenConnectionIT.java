@@ -47,7 +47,7 @@ class BrokenConnectionIT {
     void start() {
         fixture = new MySqlFixture();
         server = fixture.sandbox().start(fixture.sandbox().firstAvailable(ServerDistribution.preferred()));
-        link = StallableLink.to(server.port());
+        link = StallableLink.to(server.port()).hideTls(true);
     }
 
     @BeforeEach

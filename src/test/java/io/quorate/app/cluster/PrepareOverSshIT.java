@@ -35,7 +35,7 @@ class PrepareOverSshIT {
                     scp quorate-setup/servers/db1.example.com.cnf root@db1.example.com:%szz-quorate.cnf
                     ssh root@db1.example.com systemctl restart %s
                     """;
-            page.run("quorate init db1.example.com", 0);
+            page.run("quorate init db1.example.com --on-too-few-replicas block", 0);
 
             assertThat(page.run(NO_PASSWORD + PREPARE, 1)).contains("bind-address", "--ssh");
             assertThat(page.run(NO_PASSWORD + PREPARE + " --ssh --socket /run/none.sock", 1))
