@@ -35,7 +35,7 @@ class WriterSessionsIT {
         try (MySqlFixture fixture = new MySqlFixture()) {
             fixture.assumeAvailable(version);
             SandboxServer server = fixture.sandbox().start(version);
-            try (StallableLink link = StallableLink.to(server.port())) {
+            try (StallableLink link = StallableLink.to(server.port()).hideTls(true)) {
                 Cases cases = new Cases(server, link, new InstanceKey("127.0.0.1", link.port()));
                 JdbcServerGateways node = leader(1);
                 assertThat(cases.takesEffectAfterReadBy(node, gateways()))
