@@ -58,11 +58,8 @@ class PrepareOverSshIT {
                     .contains(optionFolder + vendorFile, optionFolder + "zz-quorate.cnf")
                     .doesNotContain("!includedir");
 
-            // Oracle's RPM gives root a password, and a restart empties the cache of caching_sha2_password.
-            server.execute("ALTER USER root@localhost IDENTIFIED "
-                    + (distribution.isMariaDb() ? "" : "WITH caching_sha2_password ") + "BY 'secret'");
             page.run(install.formatted(optionFolder, service), 0);
-            page.run("QUORATE_MYSQL_ADMIN_PASSWORD=secret " + PREPARE + " --ssh", 0);
+            page.run(PREPARE + " --ssh </dev/null", 0);
             assertThat(server.queryOne("SHOW CREATE USER "
                                     + server.queryOne(
                                                     "SELECT CONCAT('quorate@', QUOTE(host)) FROM mysql.user WHERE user = 'quorate'")
@@ -70,6 +67,15 @@ class PrepareOverSshIT {
                             .orElseThrow())
                     .contains("REQUIRE SSL", "PASSWORD EXPIRE NEVER");
             assertThat(server.queryOne("SELECT @@bind_address").orElseThrow()).matches("127\\.0\\.0\\.1,[\\d.]+");
+
+            // Oracle's RPM gives root a password, and a restart empties the cache of caching_sha2_password.
+            if (!distribution.isMariaDb()) {
+                server.execute("SET GLOBAL super_read_only = 0");
+            }
+            server.execute("ALTER USER root@localhost IDENTIFIED "
+                    + (distribution.isMariaDb() ? "" : "WITH caching_sha2_password ") + "BY 'secret'");
+            page.run(install.formatted(optionFolder, service), 0);
+            page.run("QUORATE_MYSQL_ADMIN_PASSWORD=secret " + PREPARE + " --ssh", 0);
             assertThat(page.run(NO_PASSWORD + PREPARE + " --ssh", 1)).contains("--admin-user");
             assertThat(page.run("QUORATE_MYSQL_ADMIN_PASSWORD=secret " + PREPARE, 1))
                     .contains("--ssh");

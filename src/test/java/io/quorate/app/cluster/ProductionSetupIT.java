@@ -196,7 +196,8 @@ class ProductionSetupIT {
                 statements(manual).stream()
                         .filter(statement -> statement.startsWith("quorate prepare"))
                         .findFirst()
-                        .orElseThrow(),
+                        .orElseThrow()
+                        .replace(" --replicate", ""),
                 0);
         page.run(
                 manual.section("4. Start the nodes")
