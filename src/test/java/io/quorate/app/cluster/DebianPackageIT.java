@@ -48,6 +48,8 @@ class DebianPackageIT {
             // A configuration from an earlier release may name the hook by this path.
             root.run("quorate", "test -x /usr/share/doc/quorate/conf/hooks/restart-systemd");
             String configuration = service.configure();
+            // The packaged configuration makes the cluster lossless.
+            servers.primary().execute("GRANT INSERT ON mysql.plugin TO quorate@'%'");
 
             String replicaKey = servers.replicas().get(0).key().toString();
             service.whileRunning(() -> {
