@@ -38,7 +38,7 @@ class DebianPackageIT {
         Distribution.assumeInstalled("dpkg");
         Path packageFile = Distribution.debianPackage();
         try (PrivateRoot root = new PrivateRoot();
-                SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_4)
                         .replicas(2)
                         .start()) {
             PackagedService service = new PackagedService(root, "/lib/systemd/system/quorate.service");

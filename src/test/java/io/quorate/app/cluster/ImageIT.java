@@ -92,7 +92,7 @@ class ImageIT {
                 .redirectOutput(logFile.toFile())
                 .start();
         try (SandboxTopology servers =
-                TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start()) {
+                TestServers.topology(ServerDistribution.MYSQL_8_4).replicas(2).start()) {
             // The packaged configuration makes the cluster lossless.
             servers.primary().execute("GRANT INSERT ON mysql.plugin TO quorate@'%'");
             servers.servers().forEach(server -> awaitClientSuccess(log, "discover " + server.key()));
