@@ -25,6 +25,7 @@ import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -399,6 +400,47 @@ class UnattendedRecoveryTest {
                         sim.await("a primary", () -> writer(sim).isPresent());
                     }
                     assertThat(writer(sim).orElseThrow().hasRowOf(write)).isTrue();
+                });
+    }
+
+    /** MySQL repoints a locked replica without stopping its applier, and a fourth server acknowledges in its place. */
+    @ParameterizedTest
+    @CsvSource({
+        "MARIADB, 3, true, true, false",
+        "MARIADB, 3, false, false, true",
+        "MARIADB, 4, true, true, true",
+        "MYSQL, 3, true, true, true"
+    })
+    void aReaderIsEndedOnlyIfTheNewPrimarysCommitsWaitForItsReplica(
+            Flavor flavor, int serverCount, boolean mayEnd, boolean commits, boolean keepsLock) {
+        run(
+                flavor,
+                Collections.nCopies(serverCount, ""),
+                sim -> {
+                    sim.configure(DurabilityKeys.ON_TOO_FEW_REPLICAS, "block");
+                    sim.configure(RecoveryKeys.DISCONNECT_BLOCKING_CLIENTS, mayEnd);
+                },
+                script -> {
+                    Simulation sim = script.sim();
+                    sim.server("db2").setReaderLock(true);
+                    script.commit("db1");
+                    sim.faults().kill("db1");
+                    sim.await("a primary", () -> writer(sim).isPresent());
+
+                    Write write = sim.network().addClient("writer").write(writer(sim).orElseThrow());
+
+                    sim.sleep(Duration.ofSeconds(9));
+                    assertThat(sim.server("db2").hasReaderLock()).isTrue();
+                    sim.sleep(Duration.ofSeconds(11));
+                    assertThat(write.isAcknowledged()).isEqualTo(commits);
+                    assertThat(sim.server("db2").hasReaderLock()).isEqualTo(keepsLock);
+                    if (commits) {
+                        assertThat(write.wasAcknowledgedByReplicas()).isTrue();
+                    } else {
+                        assertThat(sim.timeline(sim.recoveries().getFirst())).contains("session 77");
+                    }
+                    sim.server("db2").setReaderLock(false);
+                    sim.await("the row on db2", () -> sim.server("db2").hasRowOf(write));
                 });
     }
 

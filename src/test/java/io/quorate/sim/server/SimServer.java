@@ -359,6 +359,10 @@ public final class SimServer {
         network.eventQueue.applyChange(() -> changeReaderLock(isHeld));
     }
 
+    public boolean hasReaderLock() {
+        return hasReaderLock;
+    }
+
     void changeReaderLock(boolean isHeld) {
         hasReaderLock = isHeld;
         channel.applier.wake();

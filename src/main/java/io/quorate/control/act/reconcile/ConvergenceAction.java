@@ -58,6 +58,8 @@ import java.util.function.Predicate;
  */
 final class ConvergenceAction {
 
+    static final String CLAIM_HOLDER = "convergence";
+
     private static final int MAX_BACKOFF_SECONDS = 30;
     private static final Duration REJOIN_RETRY_DELAY = Duration.ofSeconds(10);
 
@@ -70,6 +72,7 @@ final class ConvergenceAction {
     private final Predicate<InstanceKey> isUnreachable;
     private final Function<OperationRequest, OperationReport> operationRunner;
     private final StepJournal journal;
+    private final AwaitedAcknowledger awaitedAcknowledger;
     private final Set<String> recordedReasons = new HashSet<>();
 
     /** Whether the replica was found running, although no stored entry says so. An attempt that fails half-way leaves it stopped. */
@@ -91,6 +94,7 @@ final class ConvergenceAction {
         this.isUnreachable = isUnreachable;
         this.operationRunner = operationRunner;
         this.journal = new StepJournal(recoveryUid, services.log(), services.tasks());
+        this.awaitedAcknowledger = new AwaitedAcknowledger(services, journal::record);
         journal.open();
     }
 
@@ -122,6 +126,7 @@ final class ConvergenceAction {
         }
         if (action instanceof Wait wait) {
             recordWait(wait.reason());
+            awaitedAcknowledger.releaseIfOverdue(repair, guard);
         } else {
             finish(repair.entry(), action);
         }
@@ -187,7 +192,7 @@ final class ConvergenceAction {
                 commit(new IntentChange.AddServerIntent(repair.intent().primary(), key, entry(repair)));
             }
         }
-        try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, "convergence", guard, guard)) {
+        try (ServerWriters writers = services.writers(WriteClaim.Kind.REPAIR, CLAIM_HOLDER, guard, guard)) {
             PlanReport report = new PlanExecutor(
                             writers,
                             services.tasks(),

@@ -3,10 +3,13 @@ package io.quorate.control.act.reconcile.plan;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.Acknowledgers;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.claims.ClaimPriority;
+import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,12 +23,28 @@ public final class ConvergenceRule {
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
         return DerivedIntents.changing(facts.state(), facts.statuses(), key)
-                .map(intent -> new ServerRepair.Converge(key, intent))
+                .map(intent -> new ServerRepair.Converge(key, intent, intent.server(key)
+                        .flatMap(ServerIntent::wantedSource)
+                        .filter(source -> holdsUpCommits(facts, source))
+                        .isPresent()))
                 .filter(repair -> isWorthReading(facts)
                         && !isLeftToOperator(facts, repair.entry())
                         && reasonToWait(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
                                 .isEmpty())
                 .map(repair -> repair);
+    }
+
+    /** With a managed durability, the source's record names its acknowledging replicas before they have semi-sync enabled. */
+    private static boolean holdsUpCommits(ServerFacts facts, InstanceKey source) {
+        Optional<Instance> replica = facts.reachableInstance(facts.key());
+        return replica.isPresent()
+                && facts.reachableInstance(source)
+                        .filter(server -> !server.isReadOnly() && !SemiSyncVerdict.of(server).canCommit())
+                        .isPresent()
+                && ServerFacts.tag(facts.state(), source, Acknowledgers.TAG)
+                        .flatMap(Acknowledgers::parse)
+                        .map(record -> record.servers().contains(facts.key()))
+                        .orElse(replica.get().semiSync().replicaEnabled());
     }
 
     /** A pending repoint does not wait for the prober, because the replica may return to a fenced primary. */

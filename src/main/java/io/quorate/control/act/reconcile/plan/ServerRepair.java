@@ -75,8 +75,12 @@ public sealed interface ServerRepair {
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
 
-    /** Makes one attempt to bring a server to its entry in the intent. */
-    record Converge(InstanceKey key, ClusterIntent intent) implements ServerRepair {
+    /**
+     * Makes one attempt to bring a server to its entry in the intent.
+     *
+     * @param holdsUpCommits whether the wanted source lacks an acknowledging replica, and this server would be one
+     */
+    record Converge(InstanceKey key, ClusterIntent intent, boolean holdsUpCommits) implements ServerRepair {
         public ServerIntent entry() {
             return intent.server(key).orElseThrow();
         }

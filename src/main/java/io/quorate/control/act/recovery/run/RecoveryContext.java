@@ -248,6 +248,10 @@ public final class RecoveryContext implements AutoCloseable {
         return gateways.forChanges(server, claim, timeout);
     }
 
+    public BlockingClients.Permission permissionToDisconnect() {
+        return new BlockingClients.Permission(policy().promotion().disconnectsBlockers(), claim, guard);
+    }
+
     /** Connects in the background, so that the first plan finds open connections. */
     public void warmUp(Collection<InstanceKey> servers) {
         writers.warmUp(servers, tasks);

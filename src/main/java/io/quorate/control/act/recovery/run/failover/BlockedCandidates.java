@@ -7,6 +7,7 @@ import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.Blockages;
+import io.quorate.control.act.recovery.run.BlockingClients;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
@@ -110,7 +111,7 @@ final class BlockedCandidates {
                 + (mayWaitForClient
                         ? "; to continue, end the backup or kill the blocking session on one of them"
                         : ""));
-        BlockingClients blockingClients = new BlockingClients(context);
+        BlockingClients blockingClients = new BlockingClients(context.gateways(), context::record);
         Deadline gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
         while (true) {
             Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
@@ -123,7 +124,7 @@ final class BlockedCandidates {
                 return unblockedKeys;
             }
             if (gracePeriod.isExpired()) {
-                blockages.forEach(blockingClients::release);
+                blockages.forEach((key, blockage) -> blockingClients.release(key, blockage, context.permissionToDisconnect()));
                 gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
             }
             context.tasks().sleep(CHECK_INTERVAL);

@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.plan.failover.StalledCatchUp;
+import io.quorate.control.act.recovery.run.BlockingClients;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
@@ -63,7 +64,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
         this.stallEvaluator = stallEvaluator;
         this.frozenMeasurement = frozenMeasurement;
         this.candidate = stallEvaluator.plan().successor();
-        this.blockingClients = new BlockingClients(context);
+        this.blockingClients = new BlockingClients(context.gateways(), context::record);
         this.lastProgress = context.tasks().instant();
     }
 
@@ -222,7 +223,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
                     .filter(position -> watchedPositions.containsKey(position.key())
                             || stallEvaluator.donors().contains(position.key()))
                     .forEach(position ->
-                            position.blockage().ifPresent(cause -> blockingClients.release(position.key(), cause)));
+                            position.blockage().ifPresent(cause -> blockingClients.release(position.key(), cause, context.permissionToDisconnect())));
         }
         isStallReported = true;
     }

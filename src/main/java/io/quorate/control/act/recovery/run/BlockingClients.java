@@ -1,10 +1,12 @@
-package io.quorate.control.act.recovery.run.failover;
+package io.quorate.control.act.recovery.run;
 
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.text.Plurals;
-import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LockWait;
@@ -12,43 +14,56 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
-/** Names the clients and tables that keep a failover waiting, and disconnects the clients if the policy allows that. Not thread-safe. */
-final class BlockingClients {
+/** Names the clients and tables that keep a cluster without writes, and disconnects the clients if the policy allows that. Not thread-safe. */
+public final class BlockingClients {
 
     /** How long a client may hold up a failover. Most queries and the locks of a hot backup end sooner. */
-    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
+    public static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    public static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
-    private final RecoveryContext context;
+    /**
+     * The right to disconnect a replica's clients.
+     *
+     * @param isAllowed {@code DisconnectBlockingClients}
+     * @param guard checked just before the disconnect
+     */
+    public record Permission(boolean isAllowed, WriteClaim claim, StepGuard guard) {}
+
+    private final ServerGateways gateways;
+    private final Consumer<String> timeline;
     private final Set<String> recordedMessages = new HashSet<>();
 
-    BlockingClients(RecoveryContext context) {
-        this.context = context;
+    public BlockingClients(ServerGateways gateways, Consumer<String> timeline) {
+        this.gateways = gateways;
+        this.timeline = timeline;
     }
 
-    /** To be called, from any thread, for a replica that the failover has awaited for {@link #GRACE_PERIOD}. */
-    void release(InstanceKey replica, Blockage blockage) {
+    /** To be called, from any thread, for a replica that writes have awaited for {@link #GRACE_PERIOD}. */
+    public void release(InstanceKey replica, Blockage blockage, Permission permission) {
         if (blockage == Blockage.LONG_TRANSACTION) {
             nameTablesWithoutKey(replica);
         }
-        Optional<LockWait> wait = blockage == Blockage.APPLIER_WAITING ? readLockWait(replica) : Optional.empty();
+        // A pending stop hides that the applier waits for a lock.
+        Optional<LockWait> wait = blockage == Blockage.APPLIER_WAITING || blockage == Blockage.STOP_PENDING
+                ? readLockWait(replica)
+                : Optional.empty();
         // An idle table lock delays nothing.
         if (wait.isEmpty() && (!blockage.isLock() || blockage == Blockage.TABLE_LOCK)) {
             return;
         }
-        boolean disconnects = context.policy().promotion().disconnectsBlockers();
         recordOnce("the failover waits for a client of " + replica + ": "
                 + wait.map(LockWait::describeHolders).orElse(blockage.describe())
-                + (disconnects ? "" : "; end that session with KILL"));
-        if (disconnects && !context.mustStop()) {
-            disconnect(replica);
+                + (permission.isAllowed() ? "" : "; end that session with KILL"));
+        if (permission.isAllowed() && permission.guard().rejectionReason().isEmpty()) {
+            disconnect(replica, permission);
         }
     }
 
     private void nameTablesWithoutKey(InstanceKey replica) {
-        try (ServerGateway server = context.gateways().withTimeout(replica, CALL_TIMEOUT)) {
+        try (ServerGateway server = gateways.withTimeout(replica, CALL_TIMEOUT)) {
             for (String table : server.schemas().busyTablesWithoutKey()) {
                 recordOnce(replica + " is applying a long transaction, and is using the table " + table
                         + ", which has no key. Searching such a table for the changed rows can take minutes");
@@ -59,10 +74,10 @@ final class BlockingClients {
     }
 
     /** Ends every client, because MariaDB does not name a lock's holder, and the next reader may be queued for the lock. */
-    private void disconnect(InstanceKey replica) {
-        try (ServerWriter server = context.openWriter(replica, CALL_TIMEOUT)) {
+    private void disconnect(InstanceKey replica, Permission permission) {
+        try (ServerWriter server = gateways.forChanges(replica, permission.claim(), CALL_TIMEOUT)) {
             server.admit();
-            if (context.guard().rejectionReason().isEmpty()) {
+            if (permission.guard().rejectionReason().isEmpty()) {
                 recordOnce(replica + ": disconnected "
                         + Plurals.of(server.clients().disconnect(), "client"));
             }
@@ -73,13 +88,13 @@ final class BlockingClients {
 
     private void recordOnce(String message) {
         if (recordedMessages.add(message)) {
-            context.record(message);
+            timeline.accept(message);
         }
     }
 
     /** Has its own connection, because a wait may occupy the recovery's. */
     private Optional<LockWait> readLockWait(InstanceKey replica) {
-        try (ServerGateway server = context.gateways().withTimeout(replica, CALL_TIMEOUT)) {
+        try (ServerGateway server = gateways.withTimeout(replica, CALL_TIMEOUT)) {
             return server.clients().findApplierLockWait();
         } catch (ServerException unreachable) {
             return Optional.empty();
