@@ -29,6 +29,7 @@ class NewConnectionsIT {
             List.of("REVOKE RELOAD ON *.* FROM quorate", "GRANT RELOAD ON *.* TO quorate"),
             List.of("ALTER USER repl ACCOUNT LOCK", "ALTER USER repl ACCOUNT UNLOCK"),
             List.of("ALTER USER repl PASSWORD EXPIRE", "ALTER USER repl IDENTIFIED BY 'repl'"),
+            List.of("REVOKE REPLICATION SLAVE ON *.* FROM repl", "GRANT REPLICATION SLAVE ON *.* TO repl"),
             List.of("RENAME USER repl TO gone", "RENAME USER gone TO repl"),
             List.of("ALTER USER quorate PASSWORD EXPIRE", "ALTER USER quorate IDENTIFIED BY 'quorate'"),
             List.of("RENAME USER quorate TO gone", "RENAME USER gone TO quorate"));
@@ -53,6 +54,16 @@ class NewConnectionsIT {
                     primary.execute(change.get(1));
                     awaitState(client, primary, "ready", change.get(1));
                 }
+
+                primary.execute("REVOKE REPLICATION SLAVE ON *.* FROM repl");
+                awaitState(client, primary, "not_ready", "the second revocation");
+                primary.execute(
+                        "CREATE ROLE replicas",
+                        "GRANT REPLICATION SLAVE ON *.* TO replicas",
+                        "GRANT replicas TO repl",
+                        "SET DEFAULT ROLE replicas " + (distribution.name().startsWith("MARIADB") ? "FOR" : "TO")
+                                + " repl");
+                awaitState(client, primary, "ready", "a grant through a role");
             }
         }
     }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param isOfSession whether the reading session uses this account
  * @param isBlocked whether the account is locked, or its password has expired
  * @param requiresTls whether the account has a {@code REQUIRE} clause
+ * @param mayReplicate false if neither the account nor any role has {@code REPLICATION SLAVE}
  */
 public record AccountPasswords(
         String user,
@@ -28,7 +29,8 @@ public record AccountPasswords(
         List<PasswordHash> hashes,
         boolean isOfSession,
         boolean isBlocked,
-        boolean requiresTls) {
+        boolean requiresTls,
+        boolean mayReplicate) {
 
     private static final Set<String> KNOWN_PLUGINS = Set.of("mysql_native_password", "caching_sha2_password");
     private static final Pattern PLUGIN = Pattern.compile("\"plugin\"\\s*:\\s*\"([^\"]*)\"");
@@ -42,6 +44,15 @@ public record AccountPasswords(
     private static final String MYSQL_STATE =
             "ssl_type <> '' AS requires_tls, account_locked = 'Y' OR password_expired = 'Y'"
                     + " OR password_last_changed < NOW() - INTERVAL NULLIF(IFNULL(password_lifetime, @@default_password_lifetime), 0) DAY AS is_blocked";
+
+    /** Quorate may not read who has which role. On MySQL, a role is a locked account. */
+    private static final String MYSQL_MAY_REPLICATE = "repl_slave_priv = 'Y' OR EXISTS (SELECT 1 FROM mysql.user AS r"
+            + " WHERE r.account_locked = 'Y' AND r.repl_slave_priv = 'Y') AS may_replicate";
+
+    /** The privilege is bit 19 of the access mask. A role has an empty host. */
+    private static final String MARIADB_MAY_REPLICATE = "EXISTS (SELECT 1 FROM mysql.global_priv AS r"
+            + " WHERE (r.host = '' OR (r.user = global_priv.user AND r.host = global_priv.host))"
+            + " AND CAST(JSON_VALUE(r.priv, '$.access') AS UNSIGNED) & 1 << 19) AS may_replicate";
 
     /** Whether the server can keep two passwords for one account. */
     public static boolean allowsTwo(ServerVersion version) {
@@ -61,8 +72,8 @@ public record AccountPasswords(
                 .collect(Collectors.joining(", ", " WHERE user IN (", ") ORDER BY 1, 2"));
         if (version.isMariaDb()) {
             return session
-                    .query("SET STATEMENT max_statement_time = 0.5 FOR SELECT" + columns + "priv FROM mysql.global_priv"
-                            + filter)
+                    .query("SET STATEMENT max_statement_time = 0.5 FOR SELECT" + columns + "priv, "
+                            + MARIADB_MAY_REPLICATE + " FROM mysql.global_priv" + filter)
                     .stream()
                     .map(AccountPasswords::ofMariaDb)
                     .toList();
@@ -71,7 +82,8 @@ public record AccountPasswords(
         return session
                 .query("SELECT /*+ MAX_EXECUTION_TIME(500) */" + columns
                         + "plugin, HEX(authentication_string) AS current_hash, " + retained
-                        + " AS retained_hash, " + MYSQL_STATE + " FROM mysql.user" + filter)
+                        + " AS retained_hash, " + MYSQL_STATE + ", " + MYSQL_MAY_REPLICATE + " FROM mysql.user"
+                        + filter)
                 .stream()
                 .map(AccountPasswords::ofMySql)
                 .toList();
@@ -110,7 +122,8 @@ public record AccountPasswords(
                 isKnown ? hashes : List.of(),
                 row.isYes("is_own"),
                 isBlocked,
-                requiresTls);
+                requiresTls,
+                row.isYes("may_replicate"));
     }
 
     /** Whether one of the user's accounts that other hosts can use provably refuses the password. */

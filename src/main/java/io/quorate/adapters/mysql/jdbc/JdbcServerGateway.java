@@ -37,8 +37,8 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LoginObstacles;
+import io.quorate.model.LoginVerdict;
 import io.quorate.model.Privileges;
-import io.quorate.model.StalePasswords;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,7 +92,6 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
     record Parts(
             ConnectionGuard guard,
             WriterSessions sessions,
-
             Supplier<MySqlSettings> settingsSupplier,
             Accounts accounts,
             KnownPeers peers,
@@ -105,7 +104,6 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         this.netTimeoutOverride = parts.netTimeoutOverride();
         this.guard = parts.guard();
         this.sessions = parts.sessions();
-
         this.settingsSupplier = parts.settingsSupplier();
         this.settings = settingsSupplier.get();
         this.peers = parts.peers();
@@ -253,24 +251,20 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
         knownProcess.accept(instance);
         LoginObstacles obstacles = new LoginObstacles(
-                obstacleForNode(instance, connection), passwords.replicaRefusal(), !connection.mayCarryPasswords());
+                verdictForNode(instance, connection), passwords.replicaRefusal(), !connection.mayCarryPasswords());
         return obstacles.isEmpty()
                 ? instance
                 : instance.withImpairments(instance.impairments().withLoginObstacles(obstacles));
     }
 
-    /** No login is tried with a password that is known to be wrong, because failures can lock the account. */
-    private Optional<String> obstacleForNode(Instance server, ServerConnection connection) {
-        if (server.impairments()
-                .stalePasswords()
-                .filter(StalePasswords::isMonitoringStale)
-                .isPresent()) {
-            return Optional.of("Quorate's password is not its account's password on " + server.key());
-        }
-        return trialLogin.flatMap(trial -> passwords
-                .sessionAccount()
-                .flatMap(account -> trial.obstacle(
-                        server, connection.id(), List.of(account, accounts.forServer(key()), settings.tls()))));
+    /** Before the account's first reading, the probe's own login is recent enough. */
+    private LoginVerdict verdictForNode(Instance server, ServerConnection connection) {
+        return trialLogin
+                .flatMap(trial -> passwords
+                        .sessionAccount()
+                        .map(account -> trial.verdict(
+                                server, connection.id(), List.of(account, accounts.forServer(key()), settings.tls()))))
+                .orElse(LoginVerdict.WORKS);
     }
 
     /**

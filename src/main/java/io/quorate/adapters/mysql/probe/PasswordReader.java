@@ -78,7 +78,6 @@ public final class PasswordReader {
         if (!privileges.allows(ServerGrant.PASSWORD_HASHES, probe.version())
                 || !privileges.allows(ServerGrant.MARIADB_PASSWORD_HASHES, probe.version())
                 || probe.version().isBinlogServer()) {
-
             sessionAccount = Optional.of(List.of());
             replicaRefusal = Optional.empty();
             result = Optional.empty();
@@ -117,6 +116,9 @@ public final class PasswordReader {
         }
         if (ofUser.stream().allMatch(AccountPasswords::isBlocked)) {
             return Optional.of("the account " + user + " is locked, or its password has expired");
+        }
+        if (ofUser.stream().noneMatch(AccountPasswords::mayReplicate)) {
+            return Optional.of("the account " + user + " lacks REPLICATION SLAVE");
         }
         return lacksPassword
                 ? Optional.of("neither the channels nor ReplicationPassword have the password of " + user)

@@ -6,6 +6,7 @@ import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LoginObstacles;
+import io.quorate.model.LoginVerdict;
 import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.ReplicationChannel;
@@ -54,15 +55,7 @@ final class AssumptionWarnings {
                         Kind.UNANSWERED_QUERY,
                         server.key() + " did not answer the query for " + subject + ": " + error));
         checkServerId(server);
-        if (server.impairments()
-                .loginObstacles()
-                .filter(LoginObstacles::lacksTls)
-                .isPresent()) {
-            addWarning(
-                    Kind.REPLICATION_ACCOUNT,
-                    server.key() + " offers no TLS, so it gets no password: a failover works, but a takeover and the"
-                            + " rejoin of a former primary are refused; give it a certificate with quorate prepare");
-        }
+        server.impairments().loginObstacles().ifPresent(obstacles -> checkLogins(server.key(), obstacles));
         // Group Replication sets read_only itself, and neither semi-sync nor a failover by Quorate applies.
         if (server.group().isPresent() || server.isBinlogServer()) {
             return;
@@ -72,6 +65,21 @@ final class AssumptionWarnings {
         } else {
             server.channel().ifPresent(channel -> checkReplica(server, channel));
             checkSyncingPrivilege(server);
+        }
+    }
+
+    private void checkLogins(InstanceKey server, LoginObstacles obstacles) {
+        if (obstacles.forNode().state() == LoginVerdict.State.UNKNOWN) {
+            addWarning(
+                    Kind.UNANSWERED_QUERY,
+                    "a new connection to " + server + " has not been confirmed yet: "
+                            + obstacles.forNode().reason());
+        }
+        if (obstacles.lacksTls()) {
+            addWarning(
+                    Kind.REPLICATION_ACCOUNT,
+                    server + " offers no TLS, so it gets no password: a failover works, but a takeover and the"
+                            + " rejoin of a former primary are refused; give it a certificate with quorate prepare");
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.control.act.recovery.plan.readiness;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LoginObstacles;
+import io.quorate.model.LoginVerdict;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
@@ -20,10 +21,11 @@ final class LoginDefects {
         return topology.members().stream()
                 .filter(member -> member.isLastCheckValid() && !member.isDowntimedAt(now))
                 .flatMap(member -> member.instance().stream())
-                .flatMap(server -> server.impairments().loginObstacles().flatMap(LoginObstacles::forNode).stream())
+                .flatMap(server -> server.impairments().loginObstacles().map(LoginObstacles::forNode).stream())
+                .filter(verdict -> verdict.state() == LoginVerdict.State.FAILS)
                 .findFirst()
-                .map(reason -> new Defect(
-                        "only open connections work, and a failover needs new ones: " + reason,
+                .map(verdict -> new Defect(
+                        "only open connections work, and a failover needs new ones: " + verdict.reason(),
                         "correct the account or the certificate; do not restart a node before that"));
     }
 
