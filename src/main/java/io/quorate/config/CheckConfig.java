@@ -36,6 +36,10 @@ public final class CheckConfig {
                 .configuration()
                 .map(config -> TlsFileChecks.of(config, environment.workingDirectory(), file -> Optional.empty()))
                 .ifPresent(findings::addAll);
+        initialResult
+                .configuration()
+                .map(config -> UpgradeNotes.of(config, environment.workingDirectory()))
+                .ifPresent(findings::addAll);
         LoadResult result = new LoadResult(
                 initialResult.configuration().filter(config -> findings.stream().noneMatch(Finding::isError)),
                 findings,

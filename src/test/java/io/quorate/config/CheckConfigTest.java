@@ -32,6 +32,24 @@ class CheckConfigTest {
         assertThat(report.text()).isEqualTo("a.json: no errors, no warnings" + System.lineSeparator());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            MySQLTopologyUseMutualTLS     | true  | "SQLite3DataFile": "old.db"
+            MySQLTopologyUseMutualTLS     | false | "SQLite3DataFile": "new.db"
+            MySQLTopologyUseMutualTLS     | false | "SQLite3DataFile": "old.db", "MySQLTopologyUseMutualTLS": false
+            MySQLTopologyUseMutualTLS     | false | "SQLite3DataFile": "old.db", "MySQLTopologyUseMixedTLS": false
+            MySQLOrchestratorUseMutualTLS | false | "SQLite3DataFile": "old.db"
+            MySQLOrchestratorUseMutualTLS | true  | "BackendDB": "mysql", "MySQLOrchestratorUser": "quorate", \
+            "MySQLOrchestratorDatabase": "quorate"
+            """)
+    void namesTheKeyThatAnExistingNodeNeedsForServersWithoutTls(String key, boolean isNamed, String jsonMembers) {
+        files.write("old.db", "").write("a.json", "{" + VALID_SETTINGS + "}").write("b.json", "{" + jsonMembers + "}");
+        CheckConfig.Report report =
+                CheckConfig.run(List.of(Path.of("a.json"), Path.of("b.json")), files.configEnvironment());
+        assertThat(report.text().contains("note: " + key)).as(report.text()).isEqualTo(isNamed);
+        assertThat(report.exitCode()).isZero();
+    }
+
     @Test
     void warningsAloneExitWith0() {
         files.write("a.json", "{\"Inventory\": true, " + VALID_SETTINGS + "}");
