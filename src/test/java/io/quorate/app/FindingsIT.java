@@ -52,8 +52,8 @@ class FindingsIT {
                 TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(1).start()) {
             servers.primary()
                     .execute(
-                            "CREATE USER limited@'%' IDENTIFIED BY 'secret'",
-                            "GRANT REPLICATION CLIENT ON *.* TO limited@'%'");
+                            "CREATE USER limited@'10.0.0.1', limited@'127.0.0.%' IDENTIFIED BY 'secret'",
+                            "GRANT REPLICATION CLIENT ON *.* TO limited@'127.0.0.%'");
             try (LocalNode node = LocalNode.withSeeds(
                     List.of(servers.primary().key()),
                     Map.of(
@@ -71,7 +71,7 @@ class FindingsIT {
                                 .asText())
                         .contains("REPLICATION SLAVE");
 
-                servers.primary().execute(finding.at("/action/command").asText());
+                servers.primary().execute(finding.at("/action/command").asText().split("; "));
                 // A session keeps the global privileges that it had when it connected.
                 node.restart();
 

@@ -160,7 +160,7 @@ final class FailoverRules {
                 + servers.get(0).key() + others + (hidesReplicas ? ", so Quorate cannot list the replicas" : "");
         FindingAction grant = new FindingAction(
                 Kind.NONE,
-                "Run quorate prepare, or run this statement on the primary for each of the account's hosts. Then restart the nodes so that they reconnect.",
+                "Run quorate prepare, or run these statements on the primary. Then restart the nodes so that they reconnect.",
                 Optional.of(MissingGrants.statement(
                         privileges, hidesReplicas, facts.settings().topologyUser())),
                 Optional.empty());

@@ -375,7 +375,8 @@ class ClusterFindingsTest {
         fleet.observe("db1\n+ db2 lacks=RELOAD\n+ db3 lacks=SYSTEM_USER");
 
         assertThat(codes()).containsExactly("missing_privileges");
-        assertThat(findings().get(0).action().command()).contains("GRANT RELOAD, SYSTEM_USER ON *.* TO 'o''neil'@'%';");
+        assertThat(findings().get(0).action().command().orElseThrow())
+                .contains("GRANT RELOAD, SYSTEM_USER ON *.* TO ", "user = 'o''neil';");
     }
 
     @Test

@@ -51,12 +51,16 @@ public final class MissingGrants {
     }
 
     /**
+     * SQL that grants the privileges to the user at each of its hosts, which Quorate may not be able to read.
+     *
      * @param addsProcess whether to grant {@code PROCESS} too, which finds replicas that set no {@code report_host}. A
      *     server reports no error when that privilege is missing.
      */
     public static String statement(List<String> privileges, boolean addsProcess, String user) {
         String quotedUser = "'" + user.replace("\\", "\\\\").replace("'", "''") + "'";
-        return "GRANT " + (addsProcess ? ServerGrant.PROCESS.mySqlNames() + ", " : "") + String.join(", ", privileges)
-                + " ON *.* TO " + quotedUser + "@'%';";
+        return "SELECT CONCAT('GRANT " + (addsProcess ? ServerGrant.PROCESS.mySqlNames() + ", " : "")
+                + String.join(", ", privileges)
+                + " ON *.* TO ', GROUP_CONCAT(QUOTE(user), '@', QUOTE(host))) INTO @g FROM mysql.user WHERE user = "
+                + quotedUser + "; PREPARE g FROM @g; EXECUTE g;";
     }
 }
