@@ -2,8 +2,10 @@ package io.quorate.service;
 
 import io.quorate.consensus.log.NodeClusterStatus;
 import io.quorate.consensus.log.NodeClusterStatus.MemberStatus;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds Raft members by ID, by address, or by the hints that orchestrator's clients send. */
 public final class Members {
@@ -27,8 +29,8 @@ public final class Members {
     }
 
     /**
-     * Finds a voter whose ID, address, HTTP URI or host name contains the hint. Returns the leader only if no other
-     * voter matches.
+     * Finds the voter that the hint names, with or without domain and port. Otherwise finds one whose ID, address, HTTP URI
+     * or host name contains the hint, as orchestrator does, and then returns the leader only if no other voter matches.
      */
     public static Optional<MemberStatus> byHint(NodeClusterStatus status, String hint) {
         List<MemberStatus> matchingVoters = status.members().stream()
@@ -39,9 +41,13 @@ public final class Members {
                         || member.labels().getOrDefault("hostname", "").contains(hint))
                 .toList();
         return matchingVoters.stream()
-                .filter(member -> !status.leader().equals(Optional.of(member.id())))
-                .findFirst()
-                .or(() -> matchingVoters.stream().findFirst());
+                .min(Comparator.comparing((MemberStatus member) -> !isNamedBy(member, hint))
+                        .thenComparing(member -> status.leader().equals(Optional.of(member.id()))));
+    }
+
+    private static boolean isNamedBy(MemberStatus member, String hint) {
+        return Stream.of(member.id(), member.address(), member.labels().getOrDefault("hostname", ""))
+                .anyMatch(name -> name.equals(hint) || name.startsWith(hint + ".") || name.startsWith(hint + ":"));
     }
 
     /** The leader's Raft address, or an empty string if no leader is known. */

@@ -109,6 +109,23 @@ class RaftEndpointsTest {
     }
 
     @Test
+    void aHintThatNamesANodeNeverSelectsALongerName() {
+        raftCluster.putMember("n20", "10.0.0.20:10008", "http://10.0.0.20:3000", true);
+        becomeFollower();
+        assertThat(node.get("/api/raft-yield-hint/machine-n2")
+                        .json()
+                        .get("Message")
+                        .asText())
+                .isEqualTo("Leader is n2");
+        assertThat(node.get("/api/raft-yield-hint/10.0.0.2")
+                        .json()
+                        .get("Message")
+                        .asText())
+                .isEqualTo("Leader is n2");
+        assertThat(raftCluster.calls).doesNotContain("transfer to n20");
+    }
+
+    @Test
     void addsAndRemovesPeersUsingTheDefaultRaftPort() {
         becomeFollower();
         assertThat(node.get("/api/raft-add-peer/10.0.0.4").body()).isEqualTo("\"10.0.0.4:10008\"");
