@@ -326,24 +326,6 @@ public record RecoveryPolicy(
         }
     }
 
-    /** What to do if the successor would lack transactions that Quorate has seen. */
-    public enum KnownLossPolicy {
-        /** Promote no replica. */
-        REFUSE,
-        /** Wait for an operator, unless no client saw the transactions commit or a crash caught them in flight. */
-        ASK,
-        /** Promote and report the loss, unless it breaks a semi-sync guarantee. */
-        ACCEPT;
-
-        static KnownLossPolicy of(Values values) {
-            Key<Boolean> key = RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS;
-            if (!values.get(key)) {
-                return ACCEPT;
-            }
-            return values.isSetByUser(key) ? REFUSE : ASK;
-        }
-    }
-
     /**
      * What to do if the best candidate has unapplied relay logs. They are never discarded: if the wait times out, the
      * candidate is not promoted.

@@ -107,7 +107,7 @@ public final class RecoveryPolicyFixtures {
                 base.lagLimit(),
                 base.relayLogPolicy(),
                 base.ignoredHosts(),
-                isEnabled ? RecoveryPolicy.KnownLossPolicy.REFUSE : RecoveryPolicy.KnownLossPolicy.ACCEPT,
+                isEnabled ? KnownLossPolicy.REFUSE : KnownLossPolicy.ACCEPT,
                 base.lastResort(),
                 base.overrides());
     }
