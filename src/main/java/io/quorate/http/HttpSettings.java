@@ -110,7 +110,7 @@ public record HttpSettings(
      *     ({@code HTTPMutationsByGet})
      * @param allowedOrigins other sites whose pages may request changes ({@code HTTPAllowedOrigins})
      * @param isHam4db whether envelopes also have ham4db's fields ({@code APIDialect})
-     * @param reliesOnLoopback whether only the loopback address protects the node, and nobody has chosen that
+     * @param reliesOnLoopback whether only the loopback address protects the node, and the configuration does not state that
      */
     public record Transport(
             Optional<Path> socket,

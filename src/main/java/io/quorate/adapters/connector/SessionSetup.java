@@ -50,7 +50,6 @@ public final class SessionSetup {
 
     private static final Map<String, String> DRIVER_OPTIONS = Map.of(
             "characterEncoding", "UTF-8",
-
             // Keeps the driver from querying session variables that some MariaDB versions lack. The driver then assumes
             // that autocommit is on.
             "useLocalSessionState", "true");
@@ -66,7 +65,7 @@ public final class SessionSetup {
 
     /**
      * Without TLS, {@code caching_sha2_password} and {@code sha256_password} encrypt the password with an RSA key that
-     * the server sends. Nothing authenticates that key, so whoever can alter the traffic can read the password.
+     * the server sends. Nothing authenticates that key, so an attacker who can alter the traffic can read the password.
      */
     public static void setPublicKeyRetrieval(Properties properties, boolean isAllowed) {
         properties.setProperty("allowPublicKeyRetrieval", Boolean.toString(isAllowed));

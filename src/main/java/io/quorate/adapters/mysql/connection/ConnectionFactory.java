@@ -214,7 +214,7 @@ public final class ConnectionFactory {
 
     /**
      * An old server may offer only protocols or ciphers that the JDK refuses. Unless certificates are in use, it counts
-     * as a server without TLS: whoever could break the handshake could also have removed the offer.
+     * as a server without TLS: an attacker who could break the handshake could also have removed the offer.
      */
     private ServerConnection openWithTlsIfOffered(Attempt attempt) throws SQLException, IOException {
         try {
@@ -334,7 +334,6 @@ public final class ConnectionFactory {
         if (maxPacket > 0) {
             properties.setProperty("maxAllowedPacket", Integer.toString(Math.max(MIN_PACKET_BYTES, maxPacket)));
         }
-
         return properties;
     }
 }

@@ -202,7 +202,6 @@ final class JdbcCloning implements Cloning.Writer {
 
     /** Without the clause, the recipient falls back to plaintext if the donor seems to offer no TLS. */
     private String cloneStatement(InstanceKey donor, Accounts.Account account) {
-
         return Statements.cloneFrom(donor, account.user(), account.password())
                 + (tls.allowsPlaintextPasswordsTo(donor) ? "" : " REQUIRE SSL");
     }

@@ -59,7 +59,6 @@ record PasswordCalls(ServerWriter replica, ServerConnections connections, StepSt
         }
         if (!step.restartsSqlThread()) {
             settings.setCredentials(name, account);
-
             return Optional.empty();
         }
         if (!replica.awaitRelayLogsApplied(name, Duration.ZERO)) {
