@@ -427,7 +427,8 @@ class UnattendedRecoveryTest {
                     sim.faults().kill("db1");
                     sim.await("a primary", () -> writer(sim).isPresent());
 
-                    Write write = sim.network().addClient("writer").write(writer(sim).orElseThrow());
+                    Write write =
+                            sim.network().addClient("writer").write(writer(sim).orElseThrow());
 
                     sim.sleep(Duration.ofSeconds(9));
                     assertThat(sim.server("db2").hasReaderLock()).isTrue();

@@ -238,8 +238,9 @@ public final class RecoveryKeys {
             .ifLossless(true)
             .from(Origin.QUORATE)
             .perCluster("disconnectBlockers")
-            .doc("If a failover has waited 10 s for a client's lock on a replica, and no other replica can be promoted"
-                    + " instead, disconnect that replica's clients. This also ends a backup that holds the lock.");
+            .doc(
+                    "If a failover has waited 10 s for a client's lock on a replica, and no other replica can be promoted or acknowledge commits"
+                            + " instead, disconnect that replica's clients. This also ends a backup that holds the lock.");
     public static final Key<Boolean> RELAX_SYNCING_DURING_CATCH_UP = AREA.flag("RelaxSyncingDuringCatchUp", false)
             .ifLossless(true)
             .from(Origin.QUORATE)

@@ -48,7 +48,11 @@ final class AwaitedAcknowledger {
     private void release(ServerRepair.Converge repair, StepGuard guard) {
         InstanceKey primary = repair.entry().wantedSource().orElseThrow();
         BlockingClients.Permission permission = new BlockingClients.Permission(
-                services.policies().of(primary.toString()).recovery().promotion().disconnectsBlockers(),
+                services.policies()
+                        .of(primary.toString())
+                        .recovery()
+                        .promotion()
+                        .disconnectsBlockers(),
                 new WriteClaim(WriteClaim.Kind.REPAIR, ConvergenceAction.CLAIM_HOLDER, guard, guard),
                 guard);
         findBlockageOfCommits(repair.key(), primary)

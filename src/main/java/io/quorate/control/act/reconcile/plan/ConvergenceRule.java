@@ -23,10 +23,13 @@ public final class ConvergenceRule {
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
         return DerivedIntents.changing(facts.state(), facts.statuses(), key)
-                .map(intent -> new ServerRepair.Converge(key, intent, intent.server(key)
-                        .flatMap(ServerIntent::wantedSource)
-                        .filter(source -> holdsUpCommits(facts, source))
-                        .isPresent()))
+                .map(intent -> new ServerRepair.Converge(
+                        key,
+                        intent,
+                        intent.server(key)
+                                .flatMap(ServerIntent::wantedSource)
+                                .filter(source -> holdsUpCommits(facts, source))
+                                .isPresent()))
                 .filter(repair -> isWorthReading(facts)
                         && !isLeftToOperator(facts, repair.entry())
                         && reasonToWait(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
@@ -39,7 +42,8 @@ public final class ConvergenceRule {
         Optional<Instance> replica = facts.reachableInstance(facts.key());
         return replica.isPresent()
                 && facts.reachableInstance(source)
-                        .filter(server -> !server.isReadOnly() && !SemiSyncVerdict.of(server).canCommit())
+                        .filter(server -> !server.isReadOnly()
+                                && !SemiSyncVerdict.of(server).canCommit())
                         .isPresent()
                 && ServerFacts.tag(facts.state(), source, Acknowledgers.TAG)
                         .flatMap(Acknowledgers::parse)

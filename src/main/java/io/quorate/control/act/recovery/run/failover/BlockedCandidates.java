@@ -124,7 +124,8 @@ final class BlockedCandidates {
                 return unblockedKeys;
             }
             if (gracePeriod.isExpired()) {
-                blockages.forEach((key, blockage) -> blockingClients.release(key, blockage, context.permissionToDisconnect()));
+                blockages.forEach(
+                        (key, blockage) -> blockingClients.release(key, blockage, context.permissionToDisconnect()));
                 gracePeriod = context.tasks().deadline(BlockingClients.GRACE_PERIOD);
             }
             context.tasks().sleep(CHECK_INTERVAL);

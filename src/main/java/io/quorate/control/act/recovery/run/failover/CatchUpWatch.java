@@ -222,8 +222,9 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
             freshPositions.values().stream()
                     .filter(position -> watchedPositions.containsKey(position.key())
                             || stallEvaluator.donors().contains(position.key()))
-                    .forEach(position ->
-                            position.blockage().ifPresent(cause -> blockingClients.release(position.key(), cause, context.permissionToDisconnect())));
+                    .forEach(position -> position.blockage()
+                            .ifPresent(cause ->
+                                    blockingClients.release(position.key(), cause, context.permissionToDisconnect())));
         }
         isStallReported = true;
     }
