@@ -61,7 +61,8 @@ class StalledServerIT {
             disk.primary.kill();
             if (isForced) {
                 InProcessClient.Result result = disk.client().run("force-master-failover " + disk.primary.key());
-                assertThat(result.exitCode()).as(result.output()).isZero();
+                // The stalled replica is left behind, so the result is partial.
+                assertThat(result.exitCode()).as(result.output()).isEqualTo(3);
             }
 
             assertThat(disk.awaitSuccessor()).isEqualTo(healthy);
