@@ -14,6 +14,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingRestart;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
@@ -196,6 +197,24 @@ class RollingRestartTest {
                             .allMatch(server -> server.instance().version().minor() == (isUpgrade ? 4 : 0));
                 });
         assertThat(runs).isGreaterThan(40);
+    }
+
+    /** The lock of a rejoin would stop the job, and the older server cannot replicate anyway. */
+    @Test
+    void theOldPrimaryOfAnUpgradeIsNotRejoinedBeforeItsRestart() {
+        run(
+                sim -> {
+                    addLosslessCluster(sim);
+                    addHook(sim);
+                    sim.hooks().set(HookPoint.POST_GRACEFUL_TAKEOVER, Duration.ofSeconds(10), _ -> true);
+                },
+                UPGRADE,
+                (sim, jobs) -> {
+                    assertEachRestartedOnce(sim, jobs.awaitRest(1), "db2");
+                    assertThat(sim.state().recoveries().serverStatuses().all())
+                            .noneMatch(status -> status.has(ServerStatus.Flag.REJOIN_REFUSED));
+                    assertThat(sim.timeline(sim.recoveries().getLast())).doesNotContain("rejoined automatically");
+                });
     }
 
     @ParameterizedTest

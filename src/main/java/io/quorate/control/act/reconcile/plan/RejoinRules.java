@@ -15,6 +15,8 @@ import io.quorate.model.SettingRule;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.jobs.JobStep;
+import io.quorate.model.jobs.WorkState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -116,6 +118,7 @@ final class RejoinRules {
                 && recovery.result().orElseThrow().lostReplicas().contains(status.key());
         if (facts.areRecoveriesDisabled()
                 || (rejoinMode == RejoinMode.NEVER && !isUnfinishedTakeover)
+                || (recovery.isPlanned() && !isUnfinishedTakeover && isReturnedByJob(facts))
                 || observation.lastChecked().filter(recoveryEndedAt::isBefore).isEmpty()) {
             return Optional.empty();
         }
@@ -154,6 +157,19 @@ final class RejoinRules {
                 replicatesFromFailedPrimary,
                 recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod()),
                 mayHaveDroppedUnloggedGtids(facts, status)));
+    }
+
+    /** An upgrade leaves the old primary stopped until its restart. The lock of a rejoin would stop that job. */
+    private static boolean isReturnedByJob(ServerFacts facts) {
+        return facts.state()
+                .jobRegistry()
+                .open()
+                .flatMap(job -> job.clusters().stream())
+                .filter(work -> work.state() == WorkState.RUNNING)
+                .flatMap(work -> work.steps().stream())
+                .anyMatch(step -> step.effect() == JobStep.Effect.RETURNS_SERVER
+                        && step.server().equals(facts.key())
+                        && step.state() != WorkState.DONE);
     }
 
     /**
