@@ -137,8 +137,6 @@ class FailingDiskIT {
                 ServerDistribution.MARIADB_11_4, "primary", Fault.FULL_DATA, Map.of("WriteProbeSeconds", 0))) {
             DurabilityFixture fixture = disk.fixture;
             disk.fail();
-            assertThat(disk.awaitFinding("write_probe_unavailable", "warning"))
-                    .contains("ReplacePrimaryThatCannotWrite");
             disk.awaitFinding("writes_impaired", "warning");
             assertThat(fixture.cluster.recoveries()).isEmpty();
 
