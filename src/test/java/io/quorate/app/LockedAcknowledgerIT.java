@@ -9,11 +9,16 @@ import io.quorate.model.RecoveryRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,6 +59,8 @@ class LockedAcknowledgerIT {
 
                 cluster.primary().kill();
 
+                FailoverFixture.awaitThat("the promotion").until(() -> !successor.reportsReadOnly());
+                fixture.writers.connectTo(successor);
                 RecoveryRecord recovery = cluster.awaitRecovery();
                 assertThat(recovery.successor()).as(fixture.describe()).contains(successor.key());
                 CompletableFuture<Void> commit =
@@ -63,6 +70,39 @@ class LockedAcknowledgerIT {
                 fixture.writers.assertAcknowledgedRowsAreOn(successor);
                 assertThat(backup.isValid(5)).as(fixture::describe).isEqualTo(keepsBackup);
             }
+        }
+    }
+
+    /** Waiting commits block {@code SHOW MASTER STATUS} on MariaDB, and no ping cuts short the probe of a server without replicas. */
+    @Test
+    void aMariaDbSuccessorWhoseCommitsWaitIsProbedBeforeTheReadTimeout() {
+        Map<String, ?> settings = Map.of("InstancePollSeconds", 1, "MySQLDiscoveryReadTimeoutSeconds", 60);
+        try (DurabilityFixture fixture = new DurabilityFixture(ServerDistribution.MARIADB_10_11, 1, _ -> settings)) {
+            FailoverFixture cluster = fixture.cluster;
+            SandboxServer successor = cluster.server("replica1");
+            fixture.setPolicy(Map.of("durability", "lossless"));
+            fixture.awaitGuarantee(cluster.primary(), List.of(successor), 1);
+            cluster.awaitProbeRounds(2);
+            cluster.primary().kill();
+            assertThat(cluster.awaitRecovery().successor()).contains(successor.key());
+            Instant promotedAt = Instant.now();
+            fixture.awaitAsserted(
+                    "a probe of the new primary",
+                    () -> assertThat(cluster.member(successor)
+                                    .observation()
+                                    .lastSeen()
+                                    .orElseThrow())
+                            .isAfter(promotedAt));
+
+            fixture.writers.connectTo(successor);
+
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> cluster.member(successor)
+                            .instance()
+                            .filter(server -> server.semiSync().waitingCommits() > 0
+                                    && !server.impairments().queryErrors().isEmpty())
+                            .isPresent());
         }
     }
 }

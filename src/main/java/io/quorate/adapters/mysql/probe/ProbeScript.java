@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.SemiSync;
 import io.quorate.model.ServerVersion;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -49,8 +50,8 @@ public final class ProbeScript {
     private static final Duration PERSISTED_VARIABLES_INTERVAL = Duration.ofSeconds(15);
 
     /**
-     * The first wait for the built-in queries on a semi-sync replica that usually answers at once. A stalled disk blocks
-     * some of them, and only the next attempt can find that out.
+     * The first wait for the built-in queries on a semi-sync server that usually answers at once. A replica's stalled disk
+     * blocks some of them, and so do the waiting commits of a MariaDB primary. Only the next attempt can find that out.
      */
     private static final Duration BRIEF_WAIT = Duration.ofSeconds(3);
 
@@ -87,6 +88,9 @@ public final class ProbeScript {
     private boolean areTablesFull;
     private boolean expectsPromptReply;
     private boolean isWaitingBriefly;
+
+    /** Stays set, because a successor has semi-sync off between the freeze and its promotion. */
+    private boolean mayWaitForReplicas;
 
     public ProbeScript(InstanceKey key, MySqlSettings.Probing settings, ServerUptime uptime) {
         this.key = key;
@@ -279,9 +283,12 @@ public final class ProbeScript {
         }
         updateApplierPositions(results.getOrDefault(ProbeQuery.CHANNELS, List.of()));
         isWaitingBriefly = false;
+        SemiSync semiSync =
+                SemiSyncReader.read(Row.of(), results.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0);
+        mayWaitForReplicas |=
+                currentProfile.version().isMariaDb() && (semiSync.sourceActive() || semiSync.replicaActive());
         expectsPromptReply = System.nanoTime() - startedAt < PROMPT_REPLY.toNanos()
-                && SemiSyncReader.read(Row.of(), results.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0)
-                        .replicaActive();
+                && (semiSync.replicaActive() || mayWaitForReplicas);
         Map<UserQuery, String> userResults = userQueries.run(session, blockedStatements);
         return new ProbeRows(
                 currentProfile.version(),

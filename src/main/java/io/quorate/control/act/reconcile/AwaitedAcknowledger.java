@@ -9,6 +9,7 @@ import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.BlockingClients;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Blockage;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class AwaitedAcknowledger {
 
     /** To be called after each attempt that could not repoint the replica. */
     void releaseIfOverdue(ServerRepair.Converge repair, StepGuard guard) {
-        if (!repair.holdsUpCommits()) {
+        if (!repair.mayHoldUpCommits()) {
             gracePeriod = null;
             return;
         }
@@ -64,12 +65,13 @@ final class AwaitedAcknowledger {
         try (ServerGateway replicaServer = services.gateways().withTimeout(replica, BlockingClients.CALL_TIMEOUT);
                 ServerGateway primaryServer = services.gateways().withTimeout(primary, BlockingClients.CALL_TIMEOUT)) {
             Optional<Blockage> blockage = replicaServer.clients().findBlockage(/* hasBacklog= */ true);
-            return blockage.isEmpty()
-                            || SemiSyncVerdict.of(primaryServer.probe()).canCommit()
-                    ? Optional.empty()
-                    : blockage;
+            return blockage.isPresent() && waitsForReplicas(primaryServer.probe()) ? blockage : Optional.empty();
         } catch (ServerException unreachable) {
             return Optional.empty();
         }
+    }
+
+    private static boolean waitsForReplicas(Instance primary) {
+        return !primary.isReadOnly() && !SemiSyncVerdict.of(primary).canCommit();
     }
 }

@@ -28,7 +28,7 @@ public final class ConvergenceRule {
                         intent,
                         intent.server(key)
                                 .flatMap(ServerIntent::wantedSource)
-                                .filter(source -> holdsUpCommits(facts, source))
+                                .filter(source -> mayHoldUpCommits(facts, source))
                                 .isPresent()))
                 .filter(repair -> isWorthReading(facts)
                         && !isLeftToOperator(facts, repair.entry())
@@ -37,14 +37,17 @@ public final class ConvergenceRule {
                 .map(repair -> repair);
     }
 
-    /** With a managed durability, the source's record names its acknowledging replicas before they have semi-sync enabled. */
-    private static boolean holdsUpCommits(ServerFacts facts, InstanceKey source) {
+    /**
+     * Waiting commits can make the source's probe fail, so only a probe that shows the opposite counts. With a managed
+     * durability, the source's record names its acknowledging replicas before they have semi-sync enabled.
+     */
+    private static boolean mayHoldUpCommits(ServerFacts facts, InstanceKey source) {
         Optional<Instance> replica = facts.reachableInstance(facts.key());
         return replica.isPresent()
                 && facts.reachableInstance(source)
                         .filter(server -> !server.isReadOnly()
-                                && !SemiSyncVerdict.of(server).canCommit())
-                        .isPresent()
+                                && SemiSyncVerdict.of(server).canCommit())
+                        .isEmpty()
                 && ServerFacts.tag(facts.state(), source, Acknowledgers.TAG)
                         .flatMap(Acknowledgers::parse)
                         .map(record -> record.servers().contains(facts.key()))

@@ -78,9 +78,9 @@ public sealed interface ServerRepair {
     /**
      * Makes one attempt to bring a server to its entry in the intent.
      *
-     * @param holdsUpCommits whether the wanted source lacks an acknowledging replica, and this server would be one
+     * @param mayHoldUpCommits whether the wanted source may lack an acknowledging replica, and this server would be one
      */
-    record Converge(InstanceKey key, ClusterIntent intent, boolean holdsUpCommits) implements ServerRepair {
+    record Converge(InstanceKey key, ClusterIntent intent, boolean mayHoldUpCommits) implements ServerRepair {
         public ServerIntent entry() {
             return intent.server(key).orElseThrow();
         }
