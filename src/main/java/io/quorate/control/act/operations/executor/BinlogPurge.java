@@ -3,7 +3,10 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.plan.BinlogStep;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,15 +16,28 @@ import java.util.Optional;
  */
 public final class BinlogPurge {
 
+    /** Just after a rotation, replicas still read the previous file, and MariaDB keeps it until its checkpoint. */
+    private static final Duration FILE_IN_USE_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
     private BinlogPurge() {}
 
-    public static Optional<String> run(BinaryLogs.Writer logs, BinlogStep.PurgeBinaryLogs step) throws ServerException {
+    public static Optional<String> run(BinaryLogs.Writer logs, BinlogStep.PurgeBinaryLogs step, Tasks tasks)
+            throws ServerException {
         Optional<String> purgeBlocker = purgeBlocker(logs, step);
         if (purgeBlocker.isPresent()) {
             return purgeBlocker;
         }
-        logs.purgeTo(step.file());
-        return checkPurged(logs, step.file());
+        Deadline deadline = tasks.deadline(FILE_IN_USE_TIMEOUT);
+        while (true) {
+            logs.purgeTo(step.file());
+            Optional<String> failure = checkPurged(logs, step.file());
+            if (failure.isEmpty() || deadline.isExpired()) {
+                return failure;
+            }
+            tasks.sleep(RETRY_DELAY);
+        }
     }
 
     /**

@@ -450,7 +450,9 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     public Call purge(BinlogStep.PurgeBinaryLogs step) {
         return () -> {
             Optional<Refusal> refusal = admitErasure().refusal();
-            return refusal.isPresent() ? refusal.map(Refusal::message) : BinlogPurge.run(connection.binaryLogs(), step);
+            return refusal.isPresent()
+                    ? refusal.map(Refusal::message)
+                    : BinlogPurge.run(connection.binaryLogs(), step, tasks);
         };
     }
 

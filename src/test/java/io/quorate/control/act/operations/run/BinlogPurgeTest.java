@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.BinlogPurge;
+import io.quorate.control.act.operations.executor.ManualTasks;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
@@ -19,7 +20,10 @@ class BinlogPurgeTest {
     private final FakeLogs logs = new FakeLogs();
 
     private Optional<String> purge(String file, OptionalInt maxReaders) throws ServerException {
-        return BinlogPurge.run(logs, new BinlogStep.PurgeBinaryLogs(new InstanceKey("db1", 3306), file, maxReaders));
+        return BinlogPurge.run(
+                logs,
+                new BinlogStep.PurgeBinaryLogs(new InstanceKey("db1", 3306), file, maxReaders),
+                new ManualTasks());
     }
 
     @Test
@@ -52,10 +56,19 @@ class BinlogPurgeTest {
                 .startsWith("the server did not purge bin.000001 and later files");
     }
 
+    @Test
+    void waitsForAFileThatIsInUseOnlyBriefly() throws ServerException {
+        logs.fileInUse = Optional.of("bin.000001");
+        logs.attemptsWhileInUse = 3;
+        assertThat(purge("bin.000003", OptionalInt.of(2))).isEmpty();
+        assertThat(logs.files).containsExactly("bin.000003");
+    }
+
     private static final class FakeLogs implements EmptyBinaryLogs {
 
         private List<String> files = List.of("bin.000001", "bin.000002", "bin.000003");
         private Optional<String> fileInUse = Optional.empty();
+        private int attemptsWhileInUse = Integer.MAX_VALUE;
 
         @Override
         public List<BinaryLogFile> list() {
@@ -64,7 +77,7 @@ class BinlogPurgeTest {
 
         @Override
         public void purgeTo(String file) {
-            String oldestRemainingFile = fileInUse.orElse(file);
+            String oldestRemainingFile = attemptsWhileInUse-- > 0 ? fileInUse.orElse(file) : file;
             files = new ArrayList<>(files.subList(files.indexOf(oldestRemainingFile), files.size()));
         }
 
