@@ -19,9 +19,9 @@ replicas: 3
 config:
   MySQLTopologyUser: quorate
   HTTPAuthUser: admin
+  # Also applies to failed intermediate sources, unless you set RecoverIntermediateMasterClusterFilters.
   RecoverMasterClusterFilters: ["*"]
   Durability: lossless
-  FailureAgreement: quorum
 
 storage:
   size: 5Gi

@@ -40,7 +40,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   "RaftDataDir" "/var/lib/quorate/raft"
   "RaftBind" "0.0.0.0"
   "RaftAdvertise" (printf "${env:POD_NAME}.%s" $domain)
-  "RaftNodes" $nodes }}
+  "RaftNodes" $nodes
+  "RecoverIntermediateMasterClusterFilters" (default list .Values.config.RecoverMasterClusterFilters) }}
 {{- if .Values.tlsSecret }}
 {{- $config = merge $config (dict
   "UseSSL" true

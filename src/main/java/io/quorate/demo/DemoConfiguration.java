@@ -103,6 +103,7 @@ final class DemoConfiguration {
         values.put("MySQLHostnameResolveMethod", "none");
         values.put("DiscoverySeeds", List.of(seed.toString()));
         values.put("RecoverMasterClusterFilters", List.of("*"));
+        values.put("RecoverIntermediateMasterClusterFilters", List.of("*"));
         values.put("RaftEnabled", true);
         values.put("RaftDataDir", folder.resolve("raft").toString());
         values.put("RaftBind", "127.0.0.1:" + raftPort);

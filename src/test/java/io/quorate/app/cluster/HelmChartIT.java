@@ -81,6 +81,8 @@ class HelmChartIT {
         assertThat(config.path("UseSSL").asBoolean()).isTrue();
         assertThat(config.path("RaftTLSEnabled").asBoolean()).isTrue();
         assertThat(config.path("Durability").asText()).isEqualTo("lossless");
+        assertThat(config.path("RecoverIntermediateMasterClusterFilters").toString())
+                .isEqualTo("[\"*\"]");
         assertThat(renderChart("replicas=3")).doesNotContain("http://");
 
         for (String values : List.of("", ",config.UseSSL=false", ",config.RaftTLSEnabled=false")) {
