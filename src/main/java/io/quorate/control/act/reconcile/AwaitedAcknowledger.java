@@ -31,19 +31,21 @@ final class AwaitedAcknowledger {
         this.blockingClients = new BlockingClients(services.gateways(), timeline);
     }
 
-    /** To be called after each attempt that could not repoint the replica. */
-    void releaseIfOverdue(ServerRepair.Converge repair, StepGuard guard) {
+    /** To be called before each attempt, because waiting commits can hold up the attempt's probe of the primary. */
+    void watch(ServerRepair.Converge repair) {
         if (!repair.mayHoldUpCommits()) {
             gracePeriod = null;
-            return;
+        } else if (gracePeriod == null) {
+            gracePeriod = services.tasks().deadline(BlockingClients.GRACE_PERIOD);
         }
-        if (gracePeriod != null && !gracePeriod.isExpired()) {
-            return;
-        }
-        if (gracePeriod != null) {
+    }
+
+    /** To be called after each attempt that could not repoint the replica. */
+    void releaseIfOverdue(ServerRepair.Converge repair, StepGuard guard) {
+        if (gracePeriod != null && gracePeriod.isExpired()) {
+            gracePeriod = null;
             release(repair, guard);
         }
-        gracePeriod = services.tasks().deadline(BlockingClients.GRACE_PERIOD);
     }
 
     private void release(ServerRepair.Converge repair, StepGuard guard) {

@@ -113,6 +113,7 @@ final class ConvergenceAction {
         if (guard.rejectionReason().isPresent()) {
             return retryDelay;
         }
+        awaitedAcknowledger.watch(repair);
         int earlierPlans = planCount;
         NextAction action = converge(repair, guard);
         if (guard.rejectionReason().isPresent()) {
