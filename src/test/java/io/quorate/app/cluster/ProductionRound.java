@@ -18,9 +18,11 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -40,6 +42,10 @@ final class ProductionRound {
     private static final Duration RETURN_LIMIT = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     private static final int CLIENTS = 8;
+
+    /** The primary is cut off, hangs or loses power, and then restarts. Nothing shows how the waits of its last commits ended. */
+    private static final Set<Event> LEAVING_NO_PROOF =
+            EnumSet.of(Event.PRIMARY_CRASHES_WITH_UNSENT_COMMITS, Event.PRIMARYS_DISK_FILLS, Event.POWER_CUT);
 
     private final ProductionHosts hosts;
     private final Cluster cluster;
@@ -71,7 +77,7 @@ final class ProductionRound {
             for (String host : everyHost()) {
                 hosts.boot(host);
             }
-            awaitWholeCluster();
+            awaitWholeCluster(event);
             awaitWrites(load);
             load.stop();
             assertThat(load.audit(hosts.server(onlyWritableServer()))).isEqualTo(new ProxiedLoad.Audit(0, 0));
@@ -219,7 +225,7 @@ final class ProductionRound {
     }
 
     /** Helps only a server with errant transactions. */
-    private void awaitWholeCluster() throws IOException, InterruptedException {
+    private void awaitWholeCluster(Event event) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + RETURN_LIMIT.toNanos();
         // Until the next probe, the findings and the readiness may be from before a quick restart.
         Thread.sleep(POLL_INTERVAL.toMillis());
@@ -231,10 +237,13 @@ final class ProductionRound {
             pollsWithErrant = errant.isPresent() ? pollsWithErrant + 1 : 0;
             // The policy may be about to rewind the server.
             if (pollsWithErrant > 3) {
-                assertThat(withCode(findings, "unacknowledged_transactions"))
-                        .as("the proof for %s", errant)
-                        .isPresent();
-                rebuildAsAdvised(errant.orElseThrow());
+                if (withCode(findings, "unacknowledged_transactions").isPresent()) {
+                    rebuildAsAdvised(errant.orElseThrow());
+                } else {
+                    assertThat(event).as("the proof for %s is missing", errant).isIn(LEAVING_NO_PROOF);
+                    reviewAndRebuildPrimary();
+                }
+                pollsWithErrant = 0;
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
                     && replicatingCount() == servers.size() - 1
                     && client("readiness " + cluster.alias()).status() == 0) {
@@ -282,6 +291,13 @@ final class ProductionRound {
                 .orElseThrow();
         help += "; " + server + " rebuilt as advised";
         requireSuccess(rebuild(server, command));
+    }
+
+    /** The audit of the round then shows that the discarded transactions held no acknowledged row. */
+    private void reviewAndRebuildPrimary() throws IOException, InterruptedException {
+        help += "; " + primary + " rebuilt after a review";
+        requireSuccess(rebuild(primary, rebuildCommand(primary)));
+        requireSuccess(client("ack-cluster-recoveries " + cluster.alias() + " --reason reviewed"));
     }
 
     private static String rebuildCommand(String server) {
