@@ -246,8 +246,9 @@ final class ProductionRound {
                 pollsWithErrant = 0;
             } else if (findings.stream().allMatch(finding -> isInformation(finding) || asksForReview(finding))
                     && replicatingCount() == servers.size() - 1
+                    && areDiscardedGtidsRetired()
                     && client("readiness " + cluster.alias()).status() == 0) {
-                help += findings.stream().anyMatch(ProductionRound::asksForReview) ? "; a recovery awaits review" : "";
+                help += findings.stream().anyMatch(ProductionRound::asksForReview) ? "; a finding awaits review" : "";
                 return;
             }
             assertThat(deadline - System.nanoTime())
@@ -266,9 +267,15 @@ final class ProductionRound {
         return finding.path("severity").asText().equals("info");
     }
 
-    /** An unsuccessful attempt stays a warning until it is acknowledged, also after the cluster has recovered. */
+    /** These warnings describe a past event, and remain for a while after the cluster has recovered. */
     private static boolean asksForReview(JsonNode finding) {
-        return finding.path("code").asText().equals("recovery_failed");
+        return Set.of("recovery_failed", "transactions_discarded")
+                .contains(finding.path("code").asText());
+    }
+
+    private boolean areDiscardedGtidsRetired() {
+        Commands.Outcome records = client("discarded");
+        return records.status() == 0 && records.output().lines().noneMatch(line -> line.contains("\tdiscarded\t"));
     }
 
     private long replicatingCount() {
