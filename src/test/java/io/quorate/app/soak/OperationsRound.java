@@ -105,6 +105,8 @@ final class OperationsRound {
                 environment.hang(replica);
                 sleep(FROZEN_PERIOD);
                 environment.kill(oldPrimary);
+                requireWaitingCommits(load);
+                replica.resume();
             }
             case PRIMARY_KILLED_DURING_A_TAKEOVER -> {
                 CompletableFuture<Reply> takeover = cluster.start(takeover());
@@ -157,6 +159,16 @@ final class OperationsRound {
             await(server + " replicates", server.replication()::isRunning);
             awaitWrites(load);
         }
+    }
+
+    /** The successor is the only server left, so an acknowledged row would depend on one disk. */
+    private void requireWaitingCommits(ProxiedLoad load) {
+        await(
+                "the other replica is promoted",
+                () -> environment.reachableServers().stream().anyMatch(server -> !server.reportsReadOnly()));
+        int count = load.acknowledgedCount();
+        sleep(Duration.ofSeconds(2));
+        require(load.acknowledgedCount() == count, "a server without a replica has acknowledged rows");
     }
 
     private static void awaitWrites(ProxiedLoad load) {
