@@ -15,6 +15,7 @@ import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.model.Discard;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryCost;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -133,6 +134,23 @@ class DiscardTest {
             assertThat(discard.method()).isEqualTo(method);
             assertThat(discard.gtids()).isEqualTo(errant);
             assertThat(Path.of(discard.export().orElseThrow().file())).isRegularFile();
+        });
+    }
+
+    @Test
+    void theCopyOfAnOldPrimaryIsNoEvidenceOfLostCommits() {
+        afterFailover(Flavor.MARIADB, "attach", () -> SimCopyHook.installSlow(sim, Duration.ofSeconds(7)), () -> {
+            restartOldPrimary();
+            sim.sleep(Duration.ofSeconds(12));
+
+            operator.rebuild("db1", primary().name(), ErasureOperator.Consent.ERASE);
+
+            awaitRetired("db1");
+
+            assertThat(sim.recoveries())
+                    .flatMap(recovery ->
+                            recovery.cost().stream().map(RecoveryCost::reason).toList())
+                    .containsExactly(RecoveryCost.Reason.NEVER_ACKNOWLEDGED);
         });
     }
 

@@ -54,6 +54,18 @@ final class SimCopyHook {
         hook.install(hook::replaceData);
     }
 
+    /** Installs a hook that is slow enough for probes to see the restored server both without and with its GTIDs. */
+    static void installSlow(Simulation sim, Duration pause) {
+        new SimCopyHook(sim).install(copy -> {
+            Runnable setGtids = SimCloning.restoreWithoutGtids(
+                    sim.network().server(copy.target()), sim.network().server(copy.donor()));
+            sim.sleep(pause);
+            setGtids.run();
+            sim.sleep(pause);
+            return true;
+        });
+    }
+
     private void install(Predicate<DataCopy> copier) {
         sim.hooks().set(HookPoint.COPY, Duration.ZERO, values -> {
             DataCopy copy = (DataCopy) values;

@@ -62,7 +62,7 @@ final class ReusedGtidTags {
                 fleet.member(status.key())
                         .filter(member -> member.isLastCheckValid()
                                 && !LostTransactions.isTaggedWithReusedGtids(member)
-                                && !isBeingRewound(member))
+                                && !PendingCopy.mayResetBinaryLogOf(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
                 divergedReplicas(status.key(), fleet).forEach(replica -> changes.add(putDivergedTag(replica)));
@@ -97,13 +97,6 @@ final class ReusedGtidTags {
         return server.instance()
                 .flatMap(instance -> instance.gtid().binlogStart())
                 .map(start -> new MetadataChange.PutTag(key, LostTransactions.INTACT_TAG, start.id()));
-    }
-
-    /** Its binary log begins without GTIDs for a moment, which looks like a restart that has lost them all. */
-    private static boolean isBeingRewound(Member server) {
-        return PendingCopy.inTags(server.annotations().tags())
-                .filter(copy -> copy.isRewind() && copy.phase() != PendingCopy.Phase.FAILED)
-                .isPresent();
     }
 
     private static boolean isBeingReplaced(InstanceKey server, RecoveryHistory history) {

@@ -44,6 +44,14 @@ public final class SimCloning implements Cloning.Writer {
         });
     }
 
+    /** A restored MariaDB server starts with an empty binary log. Returns the hook's last step, which sets its GTIDs. */
+    public static Runnable restoreWithoutGtids(SimServer server, SimServer donor) {
+        restore(server, donor);
+        Gtids copiedGtids = server.storage.committedGtids().copy();
+        server.network.eventQueue.applyChange(server.storage::resetBinlog);
+        return () -> server.network.eventQueue.applyChange(() -> server.storage.addPurged(copiedGtids));
+    }
+
     private static void erase(SimServer server, SimServer donor) {
         server.network.erasureListener.beforeErasure(new Erasure(server, Optional.of(donor)));
         server.trace("its data is erased for a copy of " + donor);

@@ -167,6 +167,9 @@ final class CostRule {
     }
 
     private boolean mayHaveReusedGtids(Instance primary) {
+        if (PendingCopy.mayResetBinaryLogOf(returned)) {
+            return LostTransactions.isTaggedWithReusedGtids(returned);
+        }
         return LostTransactions.gtidsReusedByFormerPrimary(
                         returned, primary, facts.state().recoveries().failoverStart(status))
                 .isPresent();

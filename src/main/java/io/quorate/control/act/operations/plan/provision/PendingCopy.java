@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.plan.provision;
 
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.TagFields;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -235,6 +236,13 @@ public record PendingCopy(
     /** The unfinished or failed copy of the server with these tags. */
     public static Optional<PendingCopy> inTags(Map<String, String> tags) {
         return Optional.ofNullable(tags.get(TAG)).flatMap(PendingCopy::parse);
+    }
+
+    /** During a copy or a rewind, the binary log begins without GTIDs. That looks like a restart that has lost them all. */
+    public static boolean mayResetBinaryLogOf(Member server) {
+        return inTags(server.annotations().tags())
+                .filter(copy -> copy.phase() != Phase.FAILED)
+                .isPresent();
     }
 
     /** Empty if the text is not a valid record. */
