@@ -10,11 +10,14 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.app.cluster.SmallDisk;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.control.act.operations.executor.ForcedReadOnly;
+import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.ServerSpec;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.demo.sandbox.TestServers;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.ReleasedCommits;
 import java.sql.Connection;
@@ -24,6 +27,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -87,6 +92,42 @@ class FenceSemiSyncIT {
 
             fence(first, second, Duration.ofSeconds(30));
 
+            first.clients().disconnect();
+            awaitThat("every client has its reply").until(writers::haveAllFailed);
+            assertThat(writers.acknowledgedRows()).isEqualTo(rows);
+        }
+    }
+
+    /** A session that is killed during the stall may lead a commit group, and then waits for no replica. */
+    @Test
+    void aFenceAcknowledgesNoCommitIfAStalledDiskRecoversMeanwhile() throws ServerException {
+        SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
+        try (SmallDisk disk = SmallDisk.mountFreezable(8);
+                SandboxServer primary = TestServers.sandbox(MARIADB)
+                        .start(ServerSpec.of(MARIADB)
+                                .with(LosslessSemiSync.options(MARIADB))
+                                .with("log-bin=" + disk.folder().resolve("binlog"), "sync-binlog=1"));
+                ConcurrentWriters writers = new ConcurrentWriters(primary);
+                StallableLink link = StallableLink.to(primary.key().port()).hideTls(true);
+                ServerWriter first = MySqlFixture.operationsGateway(primary.key());
+                ServerWriter second = MySqlFixture.operationsGateway(new InstanceKey("127.0.0.1", link.port()))) {
+            for (int i = 0; i < 7; i++) {
+                writers.connectTo(primary);
+            }
+            disk.freeze();
+            awaitThat("every client waits").until(() -> areAllWritersWaiting(primary));
+            LosslessSemiSync.setSourceEnabled(primary, true);
+            long rows = writers.acknowledgedRows();
+            AtomicInteger clients = new AtomicInteger(32);
+            HeldRequest lastKill = new HeldRequest(sql -> sql.contains("KILL ") && clients.decrementAndGet() == 0);
+            link.hold(lastKill);
+            CompletableFuture<Void> recovery = CompletableFuture.runAsync(
+                            disk::thaw, CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS))
+                    .thenRunAsync(lastKill::deliver, CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
+
+            fence(first, second, Duration.ofSeconds(30));
+
+            recovery.join();
             first.clients().disconnect();
             awaitThat("every client has its reply").until(writers::haveAllFailed);
             assertThat(writers.acknowledgedRows()).isEqualTo(rows);

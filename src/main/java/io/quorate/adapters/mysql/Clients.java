@@ -36,6 +36,14 @@ public interface Clients {
     boolean isSetReadOnlyPending() throws ServerException;
 
     /**
+     * Whether a MariaDB semi-sync source has several commits that have not reached their wait, as on a stalled disk. No client may
+     * be disconnected then. A killed session may lead a commit group, and would end the wait of clients that are still connected.
+     */
+    default boolean hasCommitsBeforeSemiSyncWait() throws ServerException {
+        return false;
+    }
+
+    /**
      * Whether the user has the {@code REPLICATION SLAVE} privilege.
      *
      * @return empty if Quorate's account may not read {@code mysql.user}

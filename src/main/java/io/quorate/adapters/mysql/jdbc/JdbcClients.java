@@ -64,6 +64,8 @@ final class JdbcClients implements Clients.Writer {
     /** {@code ER_NO_SUCH_THREAD}: the connection has already ended. */
     private static final int NO_SUCH_THREAD = 1094;
 
+    private static final String HOLDS_UP_COMMITS = "state LIKE 'Waiting for semi-sync ACK%' OR state LIKE '% space'";
+
     /**
      * The session that waits for semi-sync or for disk space comes last. On MariaDB, killing it ends the wait of its whole commit group,
      * and a client that was still connected would be told that its commit succeeded.
@@ -77,7 +79,7 @@ final class JdbcClients implements Clients.Writer {
                     + " AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Connect')"
                     + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)"
                     + " AND COALESCE(info, '') NOT LIKE 'CHANGE %'" + " AND COALESCE(info, '') NOT LIKE 'RESET %'"
-                    + " ORDER BY state LIKE 'Waiting for semi-sync ACK%' OR state LIKE '% space'";
+                    + " ORDER BY " + HOLDS_UP_COMMITS;
 
     /**
      * Finds a statement that is setting the server read-only and has to wait. MySQL shows it waiting for a "global read
@@ -86,6 +88,12 @@ final class JdbcClients implements Clients.Writer {
      */
     private static final String PENDING_SET_READ_ONLY = "SELECT id FROM information_schema.processlist"
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
+
+    /** A session that waits for semi-sync or for disk space holds up all later commits until it is killed. */
+    private static final String COMMITS_BEFORE_SEMI_SYNC_WAIT = "SELECT COUNT(*) FROM information_schema.processlist"
+            + " WHERE @@global.rpl_semi_sync_master_enabled AND state NOT LIKE 'Waiting for % lock'"
+            + " HAVING SUM(state LIKE 'Commit%' OR state IN ('Query end', 'Writing to binlog') OR info LIKE 'COMMIT%') > 1"
+            + " AND NOT SUM(" + HOLDS_UP_COMMITS + ")";
 
     /** One session waits for its whole commit group. */
     private static final String SEMI_SYNC_WAITS =
@@ -108,11 +116,17 @@ final class JdbcClients implements Clients.Writer {
 
     private final BiPredicate<String, String> isSameHost;
     private final SessionRunner calls;
+    private final ReplicationCommands commands;
     private final BlockageReader blockageReader;
 
-    JdbcClients(SessionRunner calls, BlockageReader blockageReader, BiPredicate<String, String> isSameHost) {
+    JdbcClients(
+            SessionRunner calls,
+            ReplicationCommands commands,
+            BlockageReader blockageReader,
+            BiPredicate<String, String> isSameHost) {
         this.isSameHost = isSameHost;
         this.calls = calls;
+        this.commands = commands;
         this.blockageReader = blockageReader;
     }
 
@@ -299,6 +313,12 @@ final class JdbcClients implements Clients.Writer {
     @Override
     public boolean isSetReadOnlyPending() throws ServerException {
         return calls.call(session -> !session.query(PENDING_SET_READ_ONLY).isEmpty());
+    }
+
+    @Override
+    public boolean hasCommitsBeforeSemiSyncWait() throws ServerException {
+        return calls.call(session -> commands.isMariaDb(session)
+                && !session.query(COMMITS_BEFORE_SEMI_SYNC_WAIT).isEmpty());
     }
 
     @Override

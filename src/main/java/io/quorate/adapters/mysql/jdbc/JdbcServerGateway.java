@@ -118,7 +118,8 @@ sealed class JdbcServerGateway implements ServerGateway permits JdbcServerWriter
         SessionRunner calls = new TimedCalls();
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
-        this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close), peers::isSameHost);
+        this.clients =
+                new JdbcClients(calls, commands, new BlockageReader(calls, script, guard::close), peers::isSameHost);
         this.cloning = new JdbcCloning(calls, parts.accounts(), settings.tls());
         this.channelSettings = new JdbcChannelSettings(
                 calls, commands, credentialsQuery, settings.probing().replicationAccount());

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Start setting {@code read_only}. While that statement waits, no other commit begins.
  *   <li>Disconnect all clients. In MySQL the commit of a killed connection keeps waiting. In MariaDB it finishes
- *       together with its commit group, so that connection is killed last.
+ *       together with its commit group, so that connection is killed last. While a stalled disk hides which connection
+ *       that is, none is killed.
  *   <li>Disable semi-sync. The commits finish, and no client receives the result.
  *   <li>Enable semi-sync again. If a stalled disk or a lock makes the statement fail, nothing else stops the next commits.
  * </ol>
@@ -96,7 +97,9 @@ public final class ForcedReadOnly {
 
     private void releaseCommits() {
         try {
-            if (mayReleaseCommits() && secondConnection.clients().isSetReadOnlyPending()) {
+            if (mayReleaseCommits()
+                    && secondConnection.clients().isSetReadOnlyPending()
+                    && !secondConnection.clients().hasCommitsBeforeSemiSyncWait()) {
                 if (committedBefore.isEmpty()) {
                     committedBefore = Optional.of(markCommitted());
                 }
