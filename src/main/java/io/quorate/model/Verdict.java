@@ -7,8 +7,6 @@ import java.util.function.UnaryOperator;
 /** The answer of a safety rule. Only {@link Allowed} lets the work go on. A reason is for people, and no decision reads it. */
 public sealed interface Verdict {
 
-    Verdict ALLOWED = new Allowed();
-
     record Allowed() implements Verdict {}
 
     sealed interface Objection extends Verdict {
@@ -20,6 +18,10 @@ public sealed interface Verdict {
 
     /** The evidence is missing. This refuses too, but a later reading may allow the work. */
     record Unknown(String reason) implements Objection {}
+
+    static Verdict allowed() {
+        return new Allowed();
+    }
 
     static Verdict refused(String reason) {
         return new Refused(reason);
