@@ -48,7 +48,7 @@ public record ServerStatus(
         FENCED,
         /**
          * Migrated from the first Quorate release, which fenced a server once and then stopped tracking it. An operator
-         * may have put the server back into service since.
+         * may have put the server back into service since. The leader replaces this state after its first probe.
          */
         UNVERIFIED,
         /** A replica whose repointing is retried in the background. */

@@ -1,6 +1,5 @@
 package io.quorate.service;
 
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.findings.FindingSeverity;
@@ -67,12 +66,6 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
      */
     public CompletionStage<Job> start(Requester requester, JobRequest request, Optional<String> planId) {
         ObserveOnly.refuseUnlessDryRun(ports, requester);
-        if (!ports.log().supports(Formats.V6)) {
-            throw new Rejected(
-                    ProblemCode.REFUSED_BY_STATE,
-                    "jobs need log format 6, which not every Quorate node supports yet",
-                    "Upgrade all nodes, then repeat the request.");
-        }
         // A retry must not be planned again, because the job of the first request has changed the clusters.
         String requestId = requester.idempotentRequest("").changeId();
         Optional<Job> earlier =

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.http.javadsl.model.HttpRequest;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.quorate.consensus.statemachine.ClusterChange;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -354,15 +353,6 @@ class DeclarationsOverHttpTest {
                         .body())
                 .contains("fleet.yaml", "pay2:3306", "must_not", "admin")
                 .doesNotContain("stallSeconds");
-    }
-
-    @Test
-    void nothingIsAppliedDuringARollingUpgrade() {
-        node.log.limitFormat(Formats.V4);
-
-        assertThat(post(node, "admin", "", FILE).status()).isEqualTo(409);
-        assertThat(shopPolicy()).isEmpty();
-        assertThat(changedFields(apply(export("")))).isEmpty();
     }
 
     @Test

@@ -9,7 +9,6 @@ import akka.http.javadsl.model.HttpRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.ClusterChange;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.AuditRecord;
@@ -233,16 +232,6 @@ class TimelineOverHttpTest {
                 "Removes it; instance: db2; tag: a (API token ci)");
         JsonNode entry = items("clusters/shop/timeline?server=db2&user=eva").get(0);
         assertThat(entry.path("summary").asText()).isEqualTo("Removed the tag a (API token ci)");
-    }
-
-    @Test
-    void argumentsAreNotStoredUntilEveryNodeSupportsThem() {
-        node.log.limitFormat(Formats.V3);
-        send("GET begin-downtime/db2/3306/me/disk/1h");
-        assertThat(node.log.state().audits().records())
-                .singleElement()
-                .extracting(AuditRecord::arguments)
-                .satisfies(arguments -> assertThat(arguments).isEmpty());
     }
 
     @Test

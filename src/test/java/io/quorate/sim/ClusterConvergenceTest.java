@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterConvergenceTest {
 
     @ParameterizedTest
-    @CsvSource({"MYSQL, 6", "MYSQL, 7", "MARIADB, 6", "MARIADB, 7"})
+    @CsvSource({"MYSQL, 7", "MYSQL, 8", "MARIADB, 7", "MARIADB, 8"})
     void aReplicaThatMissedTheRollbackIsStartedByTheNextLeader(Flavor flavor, int format) {
         RoleChangeScript.run(flavor, script -> {
             Simulation sim = script.sim();

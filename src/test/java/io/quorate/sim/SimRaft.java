@@ -53,7 +53,7 @@ final class SimRaft {
     private long leaseSuspendedUntil;
 
     /** The newest log format that all nodes support. */
-    int supportedFormat = Integer.getInteger("simulation.format", Formats.CURRENT);
+    int supportedFormat = Formats.CURRENT;
 
     SimRaft(EventLoop loop, int nodeCount) {
         this.loop = loop;

@@ -3,7 +3,6 @@ package io.quorate.consensus.audit;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.AuditChange;
 import io.quorate.consensus.statemachine.AuditChange.Entry;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -108,14 +107,11 @@ public final class AuditTrail implements Audit {
         if (batch.isEmpty()) {
             return;
         }
-        List<Entry> entries = log.supports(Formats.V4)
-                ? batch
-                : batch.stream().map(Entry::withoutArguments).toList();
         long second = clock.instant().getEpochSecond();
         proposalsInSecond = second == currentSecond ? proposalsInSecond + 1 : 1;
         currentSecond = second;
         boolean shouldPause = proposalsInSecond >= IMMEDIATE_PROPOSALS_PER_SECOND && batch.size() < MAX_BATCH_SIZE;
-        log.propose(new AuditChange.RecordAudits(entries)).whenComplete((outcome, failure) -> {
+        log.propose(new AuditChange.RecordAudits(batch)).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 LOG.warn("{} audit records were not stored: {}", batch.size(), messageOf(failure));
             }

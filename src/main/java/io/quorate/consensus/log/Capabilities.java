@@ -27,18 +27,26 @@ record Capabilities(List<Member> members) {
     StoreQuota quota(StoreQuota localQuota) {
         long smallestBytes = localQuota.keyValueBytes();
         for (Member member : members) {
-            smallestBytes = Math.min(smallestBytes, numericLabel(member, QUOTA_LABEL, smallestBytes));
+            smallestBytes = Math.min(smallestBytes, numericLabel(member.labels(), QUOTA_LABEL, smallestBytes));
         }
         return new StoreQuota(smallestBytes);
     }
 
-    /** The newest format that every member supports. */
+    /**
+     * The newest format that every member supports. A member that has never started, or that last ran a release without
+     * {@link Formats#MINIMUM}, counts as supporting that format, because it cannot take part until it does.
+     */
     int format() {
-        int commonFormat = members.isEmpty() ? Formats.V1 : Formats.CURRENT;
-        for (Member member : members) {
-            commonFormat = Math.min(commonFormat, formatOf(member));
-        }
-        return commonFormat;
+        return members.stream().mapToInt(Capabilities::formatOf).min().orElse(Formats.MINIMUM);
+    }
+
+    /** Whether a member runs the release that introduced {@link Formats#MINIMUM}, which still replicates to older ones. */
+    boolean mayReplicateToOutdatedNodes() {
+        return members.stream().anyMatch(member -> advertisedFormat(member.labels()) == Formats.MINIMUM);
+    }
+
+    static long advertisedFormat(Map<String, String> labels) {
+        return numericLabel(labels, FORMAT_LABEL, Formats.V1);
     }
 
     /** The IDs of the members that do not support a format. */
@@ -50,11 +58,11 @@ record Capabilities(List<Member> members) {
     }
 
     private static int formatOf(Member member) {
-        return (int) Math.min(Formats.CURRENT, numericLabel(member, FORMAT_LABEL, Formats.V1));
+        return Math.clamp(advertisedFormat(member.labels()), Formats.MINIMUM, Formats.CURRENT);
     }
 
-    private static long numericLabel(Member member, String label, long defaultValue) {
-        String text = member.labels().get(label);
+    private static long numericLabel(Map<String, String> labels, String label, long defaultValue) {
+        String text = labels.get(label);
         try {
             return text == null ? defaultValue : Math.max(1, Long.parseLong(text));
         } catch (NumberFormatException e) {

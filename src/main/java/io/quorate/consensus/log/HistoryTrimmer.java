@@ -1,6 +1,5 @@
 package io.quorate.consensus.log;
 
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.History;
 import io.quorate.consensus.statemachine.HousekeepingChange;
 import java.time.InstantSource;
@@ -38,9 +37,7 @@ final class HistoryTrimmer {
      * due. Does not block.
      */
     void recordWrite(int bytes, Supplier<StoreQuota> quota) {
-        if (bytesSinceCheck.addAndGet(bytes) < checkIntervalBytes
-                || !log.supports(Formats.V2)
-                || !isChecking.compareAndSet(false, true)) {
+        if (bytesSinceCheck.addAndGet(bytes) < checkIntervalBytes || !isChecking.compareAndSet(false, true)) {
             return;
         }
         bytesSinceCheck.set(0);

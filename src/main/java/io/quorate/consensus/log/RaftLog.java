@@ -17,6 +17,7 @@ import io.quorate.consensus.raft.core.membership.MembershipChange;
 import io.quorate.consensus.raft.core.membership.NodeId;
 import io.quorate.consensus.raft.core.membership.Suffrage;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.WallTime;
@@ -88,6 +89,14 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
         if (!supports(format)) {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
                     + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
+        }
+        Set<NodeId> outdatedNodes = node.refusedPeers();
+        if (!outdatedNodes.isEmpty()
+                && state().format() < Formats.MINIMUM
+                && capabilities().mayReplicateToOutdatedNodes()) {
+            return CompletableFuture.failedFuture(
+                    new LogUnavailable("node " + outdatedNodes.iterator().next() + " does not support log format "
+                            + Formats.MINIMUM + ". " + Formats.UPGRADE_REMEDY));
         }
         CompletableFuture<Bytes> proposal = state().recoveries().isLargeOutage(now())
                 ? node.proposeInGroup(validatedChange.encoded(), request)

@@ -8,6 +8,7 @@ import io.quorate.consensus.statemachine.KeyValueChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
 import io.quorate.consensus.statemachine.Transition;
+import io.quorate.model.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -51,6 +52,15 @@ public final class ReplicatedStateMachine implements StateMachine<ReplicatedStat
     public boolean usesExtendedSessions(ReplicatedState state) {
         // From format V2 on, every node supports the larger table of results by request ID.
         return state.format() >= Formats.V2;
+    }
+
+    @Override
+    public Verdict checkPeer(Map<String, String> labels) {
+        long format = Capabilities.advertisedFormat(labels);
+        return format >= Formats.MINIMUM
+                ? Verdict.allowed()
+                : Verdict.refused("it supports log format " + format + ", and this release needs format "
+                        + Formats.MINIMUM + ". " + Formats.UPGRADE_REMEDY);
     }
 
     @Override

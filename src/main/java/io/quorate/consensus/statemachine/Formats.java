@@ -26,6 +26,13 @@ public final class Formats {
 
     public static final int V8 = 8;
 
+    /** Every running node must support this format. Stores and backups of older formats still open. */
+    public static final int MINIMUM = V7;
+
+    /** What to do about a running node that lacks {@link #MINIMUM}. */
+    public static final String UPGRADE_REMEDY =
+            "Stop that node and upgrade it. A rolling upgrade must pass through release a77984fd8 on all nodes";
+
     /** The newest format that this build reads and writes. */
     public static final int CURRENT = V8;
 

@@ -1,7 +1,5 @@
 package io.quorate.consensus.statemachine;
 
-import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
-import io.quorate.consensus.statemachine.RecoveryChange.SetServerStatus;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
@@ -18,13 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts between {@code ServerStatus} records and log format 1, which records a server's status only in timeline
+ * Derives {@code ServerStatus} records from a store of log format 1, which has a server's status only in timeline
  * messages. No other class interprets those messages. The message texts below are stored data and must never be
  * reworded.
  *
- * <p>While any Raft member supports only format 1, statuses are derived from the history on each read, and status
- * events are written as timeline steps. The first status change in a newer format stores the derived statuses, with the
- * same result on every node.
+ * <p>The first status change stores the derived statuses, with the same result on every node.
  */
 public final class StatusMigration {
 
@@ -45,30 +41,6 @@ public final class StatusMigration {
     private ServerStatuses statuses = ServerStatuses.EMPTY;
 
     private StatusMigration() {}
-
-    /**
-     * Converts a status change to timeline steps for format 1. The steps include the legacy message, so that nodes on
-     * Quorate's first release recognize the change.
-     */
-    public static RecordSteps asSteps(SetServerStatus change) {
-        boolean hasNoMessage = change.message().isEmpty();
-        String legacyMessage = switch (change.event()) {
-            case OFFLINE_MODE -> OFFLINE_MODE;
-            case FENCE -> hasNoMessage ? "" : CANDIDATE_FENCED;
-            case REJOINED, RELEASED -> hasNoMessage ? "" : SERVER_RETURNED;
-            case REJOIN_REFUSED -> hasNoMessage ? "" : REJOIN_REFUSED;
-            case FENCED, REPOINT_PENDING, LOST -> "";
-        };
-        return new RecordSteps(
-                change.uid(),
-                Stream.of(
-                                change.key() + EVENT_MARKER + change.event().name(),
-                                legacyMessage.isEmpty() ? "" : change.key() + legacyMessage,
-                                change.message())
-                        .filter(message -> !message.isEmpty())
-                        .map(message -> new RecordSteps.Step(change.at(), message))
-                        .toList());
-    }
 
     /** Derives the server statuses by replaying the recoveries and their timelines, oldest first. */
     static ServerStatuses derive(List<RecoveryRecord> recoveries, List<RecoveryStep> steps) {

@@ -5,7 +5,6 @@ import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.consensus.statemachine.AlertState;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.health.alerts.QuorumLossReporters.Stance;
 import io.quorate.health.alerts.plan.AlertEngine;
@@ -224,7 +223,7 @@ public final class AlertService implements AlertCommands, AutoCloseable {
 
         private void storeAndSend() {
             AlertState stored = host.log().state().alertState();
-            if (!isProposing && isStillLeader() && host.log().supports(Formats.V4)) {
+            if (!isProposing && isStillLeader()) {
                 engine.nextChange(stored).ifPresent(change -> {
                     CompletionStage<?> outcome = host.log().propose(change);
                     isProposing = true;

@@ -180,16 +180,13 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
     /**
      * Restores only as many audit records as the history has room for, so that old records do not displace current
      * ones.
-     *
-     * @param keepsArguments whether the log format can store the records' arguments
      */
-    void addAudits(boolean keepsArguments) {
+    void addAudits() {
         Set<AuditChange.Entry> currentEntries = audits(plan.currentState)
                 .map(AuditChange.Entry::withoutArguments)
                 .collect(Collectors.toSet());
         List<AuditChange.Entry> missingRecords = audits(plan.savedState)
                 .filter(entry -> !currentEntries.contains(entry.withoutArguments()))
-                .map(entry -> keepsArguments ? entry : entry.withoutArguments())
                 .toList();
         int count = Math.min(
                 missingRecords.size(),

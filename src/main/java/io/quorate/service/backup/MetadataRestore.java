@@ -13,7 +13,6 @@ import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
-import io.quorate.model.PromotionRule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,20 +67,13 @@ record MetadataRestore(RestorePlan plan) {
         }
     }
 
-    /** @param isSupported whether every node supports log format 5 */
-    void addPermanentRules(boolean isSupported) {
-        Map<InstanceKey, PromotionRule> savedRules = plan.savedState.metadata().permanentRules();
-        if (isSupported) {
-            plan.reconcile(
-                    "permanentPromotionRules",
-                    savedRules,
-                    plan.currentState.metadata().permanentRules(),
-                    (key, rule) -> new MetadataChange.SetPermanentRule(key, Optional.of(rule)),
-                    key -> new MetadataChange.SetPermanentRule(key, Optional.empty()));
-        } else if (!savedRules.isEmpty()) {
-            plan.omit("Permanent promotion rules are not restored, because not every node supports log format 5;"
-                    + " finish the upgrade and restore again");
-        }
+    void addPermanentRules() {
+        plan.reconcile(
+                "permanentPromotionRules",
+                plan.savedState.metadata().permanentRules(),
+                plan.currentState.metadata().permanentRules(),
+                (key, rule) -> new MetadataChange.SetPermanentRule(key, Optional.of(rule)),
+                key -> new MetadataChange.SetPermanentRule(key, Optional.empty()));
     }
 
     /**

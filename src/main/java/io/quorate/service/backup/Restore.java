@@ -101,21 +101,16 @@ public record Restore(
             plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
         }
         metadata.addServerMetadata();
-        metadata.addPermanentRules(log.supports(Formats.V5));
+        metadata.addPermanentRules();
         addDiscards(plan);
         history.addLostServerDowntimes();
-        if (log.supports(Formats.V3)) {
-            history.addFences();
-            history.addRecoveries();
-        } else {
-            plan.omit(
-                    "Recoveries and fences are not restored, because not every node supports log format 3; finish the upgrade and restore again");
-        }
+        history.addFences();
+        history.addRecoveries();
 
         new ClusterRestore(plan, servers).addClusters();
         metadata.addServers();
         metadata.addRegistrations();
-        history.addAudits(log.supports(Formats.V4));
+        history.addAudits();
         history.addTopologies();
         metadata.addKeyValues(primaryKeyPrefix);
         // The servers may have changed in any way since the backup, so a job must not continue from its recorded step.

@@ -42,12 +42,6 @@ public record Declarations(Services services) {
         }
         ApplyDeclaration change =
                 new ApplyDeclaration(plans.stream().map(Plan::edit).toList());
-        if (!services.ports().log().supports(change.format())) {
-            throw new Rejected(
-                    ProblemCode.REFUSED_BY_STATE,
-                    "nothing was applied, because not every node supports log format " + change.format()
-                            + "; finish the upgrade and retry");
-        }
         return services.changes().propose(requester, change).thenApply(state -> {
             if (!requester.isDryRun()) {
                 plans.forEach(plan -> audit(requester, file, plan));

@@ -64,6 +64,10 @@ class RollingUpgradeIT {
         return logFormatOfPreviousRelease() == Formats.V1;
     }
 
+    private static void assumeRollingUpgradeIsSupported() {
+        assumeTrue(logFormatOfPreviousRelease() >= Formats.MINIMUM, "nodes of earlier releases are refused");
+    }
+
     private static int logFormatOfPreviousRelease() {
         Path jar = Path.of(System.getProperty("quorate.previous"), "target", "quorate.jar");
         try (URLClassLoader release =
@@ -99,6 +103,7 @@ class RollingUpgradeIT {
 
     @Test
     void threeNodesAreUpgradedOneByOneUnderWrites() {
+        assumeRollingUpgradeIsSupported();
         try (Network network = new LoopbackNetwork(3);
                 QuorateCluster cluster = QuorateCluster.of(
                         network, options().with("RaftSnapshotEntries", "100").with("RaftKeepEntries", "10"))) {
@@ -118,10 +123,10 @@ class RollingUpgradeIT {
                 // Each version leads once while nodes of the other version follow.
                 transferLeadership(cluster, checkedWorkload, 2);
                 transferLeadership(cluster, checkedWorkload, 0);
-                assertThat(usesLogFormat2(writes)).isEqualTo(!isUpgradeFromFirstRelease());
+                assertThat(detectsReusedRequestIds(writes)).isTrue();
 
                 restart(cluster, checkedWorkload, 2, RollingUpgradeIT::startCurrentBuild);
-                cluster.await("log format 2 is active", () -> usesLogFormat2(writes));
+                assertThat(detectsReusedRequestIds(writes)).isTrue();
                 checkedWorkload.awaitProgress();
                 checkedWorkload.verify();
             }
@@ -173,6 +178,7 @@ class RollingUpgradeIT {
 
     @Test
     void anUpgradedLeaderPerformsAFailoverWhileItsFollowersRunThePreviousRelease() throws IOException {
+        assumeRollingUpgradeIsSupported();
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
             cluster.start(node -> {
@@ -182,18 +188,14 @@ class RollingUpgradeIT {
                     startPreviousRelease(node);
                 }
             });
-            if (isUpgradeFromFirstRelease()) {
-                assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
-            }
-            String votesPattern = isUpgradeFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
 
             cluster.servers().primary().kill();
 
             assertThat(cluster.awaitRecovery(
                             cluster.servers().primary(),
                             cluster.servers().replicas().get(0)))
-                    .anyMatch(
-                            step -> Pattern.compile(votesPattern).matcher(step).find());
+                    .anyMatch(step ->
+                            Pattern.compile("[23] of 3 nodes").matcher(step).find());
         }
     }
 
@@ -265,8 +267,7 @@ class RollingUpgradeIT {
         checkedWorkload.awaitProgress();
     }
 
-    /** Only log format 2 detects a reused request ID. */
-    private static boolean usesLogFormat2(LargeWrites writes) {
+    private static boolean detectsReusedRequestIds(LargeWrites writes) {
         String id = UUID.randomUUID().toString();
         ClusterNode node = writes.nodes().node(0);
         assertThat(writes.putWithRequestId(node, "first", id)).isEqualTo(200);

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each Raft member advertises its data format version and store quota. These limit the changes a node may propose. */
 class MixedVersionsTest {
@@ -90,20 +92,21 @@ class MixedVersionsTest {
         return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    @Test
-    void aMemberThatAdvertisesNoFormatKeepsTheClusterAtFormat1() {
-        assertThat(log.supports(Formats.V2)).isTrue();
+    @ParameterizedTest
+    @ValueSource(strings = {"", "6", "7"})
+    void aStoppedMemberKeepsTheClusterAtTheMinimumFormat(String advertisedFormat) {
+        Map<String, String> labels =
+                advertisedFormat.isEmpty() ? Map.of() : Map.of(Capabilities.FORMAT_LABEL, advertisedFormat);
+        await(log.add("old", "127.0.0.1:" + FreePort.allocate(), labels));
 
-        await(log.add("old", "127.0.0.1:" + FreePort.allocate(), Map.of()));
-
-        assertThat(log.supports(Formats.V2)).isFalse();
-        assertThat(await(log.propose(FORMAT_1_CHANGE))).matches(Outcome::isDone);
-        assertThatThrownBy(() -> await(log.propose(FORMAT_2_CHANGE))).hasCauseInstanceOf(LogUnavailable.class);
-        assertThat(log.state().format()).isEqualTo(Formats.V1);
+        assertThat(await(log.propose(FORMAT_2_CHANGE))).matches(Outcome::isDone);
+        assertThat(log.state().format()).isEqualTo(Formats.MINIMUM);
+        assertThatThrownBy(() -> await(log.propose(new HousekeepingChange.ActivateFormat(Formats.CURRENT))))
+                .hasCauseInstanceOf(LogUnavailable.class);
 
         await(log.remove("old"));
 
-        assertThat(log.supports(Formats.V2)).isTrue();
+        assertThat(log.supports(Formats.CURRENT)).isTrue();
     }
 
     @Test

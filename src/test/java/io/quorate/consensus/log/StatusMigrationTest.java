@@ -10,7 +10,6 @@ import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.consensus.statemachine.StateCodec;
-import io.quorate.consensus.statemachine.StatusMigration;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.InstanceKey;
@@ -79,17 +78,6 @@ class StatusMigrationTest {
             assertThat(migratedStatuses(StateCodec.decodeState(StateCodec.encode(state))))
                     .isEqualTo(migratedStatuses(state));
         }
-    }
-
-    @Test
-    void format1RecordsOfflineModeWithTheMessageThatTheFirstReleaseParses() {
-        // The step messages in this class are the first release's exact wording, which the migration parses.
-        RecordSteps recordSteps = StatusMigration.asSteps(
-                new RecoveryChange.SetServerStatus("uid", key("db1"), ServerStatus.Event.OFFLINE_MODE, NOW, ""));
-
-        assertThat(recordSteps.steps())
-                .extracting(RecordSteps.Step::message)
-                .contains("db1:3306: turn away all clients but administrators");
     }
 
     @Test

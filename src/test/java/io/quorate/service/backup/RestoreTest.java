@@ -11,7 +11,6 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.FleetChange;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.KeyValueChange;
 import io.quorate.consensus.statemachine.KeyValues;
@@ -301,22 +300,8 @@ class RestoreTest {
     }
 
     @Test
-    void restoresRecoveriesOnlyAfterTheFormatUpgradeIsComplete() {
-        failOver();
-        restoredLog.limitFormat(Formats.V2);
-        assertThat(restore(/* replaceExisting= */ false).restored())
-                .containsKey("servers")
-                .doesNotContainKey("recoveries");
-        restoredLog.limitFormat(Formats.V3);
-        assertThat(restore(/* replaceExisting= */ false).restored()).containsOnlyKeys("recoveries");
-    }
-
-    @Test
-    void restoresPermanentRulesOnlyAfterTheFormatUpgradeIsComplete() {
+    void restoresPermanentRules() {
         apply(originalLog, new MetadataChange.SetPermanentRule(key("db2"), Optional.of(PromotionRule.PREFER)));
-        restoredLog.limitFormat(Formats.V4);
-        assertThat(restore(/* replaceExisting= */ false).restored()).doesNotContainKey("permanentPromotionRules");
-        restoredLog.limitFormat(Formats.V5);
         restore(/* replaceExisting= */ false);
         assertThat(restoredLog.state().metadata().permanentRules()).isEqualTo(Map.of(key("db2"), PromotionRule.PREFER));
     }

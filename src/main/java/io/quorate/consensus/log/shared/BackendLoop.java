@@ -9,9 +9,11 @@ import io.quorate.consensus.journal.shared.SharedStore;
 import io.quorate.consensus.journal.store.JournalDamagedException;
 import io.quorate.consensus.journal.store.JournalException;
 import io.quorate.consensus.log.LogUnavailable;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -190,7 +192,7 @@ final class BackendLoop implements Runnable {
     }
 
     private void checkOtherWriters() {
-        Optional<String> conflict = store.writerConflict();
+        Optional<String> conflict = store.writerConflict().or(this::outdatedNodeProblem);
         if (!conflict.equals(writerConflict)) {
             conflict.ifPresent(reason -> LOG.warn("This node cannot be the leader: {}", reason));
         }
@@ -274,6 +276,20 @@ final class BackendLoop implements Runnable {
     }
 
     // ---- callable from any thread ----
+
+    /**
+     * Describes a running node that would exit at this node's first write. That node reads the backend directly, so
+     * this one neither leads nor writes. Once the format has switched, such a node exits during its own start.
+     */
+    Optional<String> outdatedNodeProblem() {
+        return appliedLog.journalState().state().format() >= Formats.MINIMUM
+                ? Optional.empty()
+                : nodes.activeNodes()
+                        .filter(node -> node.logFormat() < Formats.MINIMUM)
+                        .min(Comparator.comparing(NodeTable.Identity::name))
+                        .map(node -> "node " + node.name() + " does not support log format " + Formats.MINIMUM + ". "
+                                + Formats.UPGRADE_REMEDY);
+    }
 
     void wake() {
         wakeUpSignal.release();

@@ -140,6 +140,10 @@ public final class SharedLog implements ReplicatedLog {
             return CompletableFuture.failedFuture(new LogUnavailable(
                     "this change needs log format " + validatedChange.change().format() + "; upgrade all nodes first"));
         }
+        Optional<String> outdatedNode = loop.outdatedNodeProblem();
+        if (outdatedNode.isPresent()) {
+            return CompletableFuture.failedFuture(new LogUnavailable(outdatedNode.get()));
+        }
         OptionalLong epoch = loop.election.ownEpoch(System.nanoTime());
         Optional<String> problem = problem();
         if (epoch.isEmpty() && problem.isPresent()) {
@@ -155,7 +159,8 @@ public final class SharedLog implements ReplicatedLog {
 
     @Override
     public boolean supports(int format) {
-        return format <= Formats.CURRENT && loop.nodes.activeNodes().allMatch(node -> format <= node.logFormat());
+        return format <= Formats.MINIMUM
+                || (format <= Formats.CURRENT && loop.nodes.activeNodes().allMatch(node -> format <= node.logFormat()));
     }
 
     @Override

@@ -34,7 +34,7 @@ final class MembershipPlanner {
     /** The log index of a Raft cluster's first configuration. */
     static final long BOOTSTRAP_INDEX = 1;
 
-    private static final long HELLO_TTL_NANOS = Duration.ofSeconds(12).toNanos();
+    static final long HELLO_TTL_NANOS = Duration.ofSeconds(12).toNanos();
 
     /**
      * If two incarnations of one node both send a hello within this time, two processes are running with the same node

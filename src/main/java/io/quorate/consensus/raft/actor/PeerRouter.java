@@ -15,6 +15,7 @@ import io.quorate.consensus.raft.core.message.AppendRequest;
 import io.quorate.consensus.raft.core.message.SnapshotChunk;
 import io.quorate.consensus.raft.core.message.TimeoutNow;
 import io.quorate.consensus.raft.core.message.VoteRequest;
+import io.quorate.model.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +65,19 @@ final class PeerRouter {
     private long sequence;
     private final Set<String> loggedSubjects = new HashSet<>();
 
-    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long senderRunId) {
+    private final Function<Map<String, String>, Verdict> peerCheck;
+
+    /** Whether the labels in each node's latest hello passed {@link #peerCheck}. */
+    private final Map<NodeId, Boolean> checkedPeers = new HashMap<>();
+
+    /** @param peerCheck {@link StateMachine#checkPeer} */
+    PeerRouter(
+            RaftNodeSettings settings,
+            Incarnation incarnation,
+            RaftTransport transport,
+            long senderRunId,
+            Function<Map<String, String>, Verdict> peerCheck) {
+        this.peerCheck = peerCheck;
         this.settings = settings;
         this.incarnation = incarnation;
         this.transport = transport;
@@ -95,12 +109,12 @@ final class PeerRouter {
     }
 
     /**
-     * Sends a message to a node. Returns false if the node's address is unknown, or if flow control allows no further
-     * message to that node now.
+     * Sends a message to a node. Returns false if the node's address is unknown, if the node is not compatible, or if
+     * flow control allows no further message to that node now.
      */
     boolean send(NodeId to, Payload payload, long nowNanos) {
         Optional<String> address = addressOf(to);
-        if (address.isEmpty() || !link(to).tryAcquire(nowNanos)) {
+        if (address.isEmpty() || !isCompatible(to) || !link(to).tryAcquire(nowNanos)) {
             return false;
         }
         transport.send(address.get(), message(Optional.of(to), payload, nowNanos));
@@ -203,11 +217,52 @@ final class PeerRouter {
             }
             return false;
         }
+        if (!(message.payload() instanceof Payload.Hello) && !isCompatible(header.from())) {
+            return false;
+        }
         boolean isRecent = acceptIfRecent(header, nowNanos);
+        if (isRecent && message.payload() instanceof Payload.Hello hello) {
+            checkPeer(header, hello);
+        }
         if (isRecent && !isEstablished && isReplication(message.payload())) {
             leaderClusterId = header.clusterId();
         }
         return isRecent;
+    }
+
+    private void checkPeer(WireMessage.Header header, Payload.Hello hello) {
+        Verdict verdict = peerCheck.apply(hello.labels());
+        checkedPeers.put(header.from(), verdict.isAllowed());
+        if (verdict instanceof Verdict.Refused refused) {
+            logOnce(
+                    "incompatible " + header.from() + header.senderRunId(),
+                    "Node {} at {} is refused: {}",
+                    header.from(),
+                    header.address(),
+                    refused.reason());
+        }
+    }
+
+    /**
+     * Until a member has sent a hello, its recorded labels decide. They are out of date after an upgrade, and nearly
+     * empty before the member's first start.
+     */
+    private boolean isCompatible(NodeId node) {
+        Boolean hasPassed = checkedPeers.get(node);
+        return hasPassed != null
+                ? hasPassed
+                : configuration
+                        .flatMap(c -> c.member(node))
+                        .map(member -> peerCheck.apply(member.labels()).isAllowed())
+                        .orElse(true);
+    }
+
+    /** The incompatible nodes that are running, to judge by their hellos. */
+    Set<NodeId> refusedPeers(long nowNanos) {
+        Set<NodeId> refused = new TreeSet<>(checkedPeers.keySet());
+        refused.removeIf(node -> isCompatible(node)
+                || nowNanos - lastMessageAtNanos(node).orElseThrow() >= MembershipPlanner.HELLO_TTL_NANOS);
+        return refused;
     }
 
     private static boolean isReplication(Payload payload) {

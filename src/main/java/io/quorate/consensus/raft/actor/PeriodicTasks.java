@@ -100,6 +100,7 @@ final class PeriodicTasks {
         }
         if (now - nextMembershipCheckAt >= 0) {
             nextMembershipCheckAt = now + MEMBERSHIP_CHECK_INTERVAL_NANOS;
+            driver.publishedState().publishRefusedPeers(driver.router().refusedPeers(now));
             if (isLogEmpty()) {
                 bootstrap(now);
             } else {

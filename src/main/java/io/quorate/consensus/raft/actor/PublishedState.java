@@ -1,8 +1,10 @@
 package io.quorate.consensus.raft.actor;
 
 import io.quorate.consensus.raft.core.RaftState;
+import io.quorate.consensus.raft.core.membership.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ final class PublishedState<S> {
     private volatile MembershipView membershipView = MembershipView.NONE;
     private volatile DiskLatency diskLatency = DiskLatency.UNKNOWN;
     private volatile Optional<String> removalMessage = Optional.empty();
+    private volatile Set<NodeId> refusedPeers = Set.of();
     private volatile boolean stopped;
     private volatile LeaderInfo leaderInfo = LeaderInfo.NONE;
     private final CompletableFuture<S> readyFuture = new CompletableFuture<>();
@@ -70,6 +73,14 @@ final class PublishedState<S> {
 
     void publishRemovalMessage(Optional<String> message) {
         removalMessage = message;
+    }
+
+    Set<NodeId> refusedPeers() {
+        return refusedPeers;
+    }
+
+    void publishRefusedPeers(Set<NodeId> nodes) {
+        refusedPeers = Set.copyOf(nodes);
     }
 
     /** Marks the node as stopped, clears its leadership and reports the reason. */

@@ -169,6 +169,11 @@ public final class RaftNode<S> {
         return publishedState.removalMessage();
     }
 
+    /** The running nodes that {@link StateMachine#checkPeer} refuses. */
+    public Set<NodeId> refusedPeers() {
+        return publishedState.refusedPeers();
+    }
+
     public boolean isStopped() {
         return publishedState.isStopped();
     }

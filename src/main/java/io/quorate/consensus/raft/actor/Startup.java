@@ -29,6 +29,7 @@ final class Startup<S> {
 
     private final ActorContext<RaftActor.Command> context;
     private final RaftNodeSettings settings;
+    private final StateMachine<S> machine;
     private final PublishedState<S> publishedState;
     private final RaftTransport transport;
     private final Deadlines deadlines;
@@ -49,6 +50,7 @@ final class Startup<S> {
         this.context = context;
         this.deadlines = deadlines;
         this.settings = settings;
+        this.machine = machine;
         this.publishedState = publishedState;
         this.transport = transport;
         this.location = new LogWriter.Location(
@@ -212,7 +214,8 @@ final class Startup<S> {
     private Behavior<RaftActor.Command> startRaftActor(LogWriter.Recovered recovered) {
         RaftCore core = new RaftCore(settings.raft(), settings.node(), recovered.incarnation());
         SecureRandom random = new SecureRandom();
-        PeerRouter router = new PeerRouter(settings, recovered.incarnation(), transport, random.nextLong());
+        PeerRouter router =
+                new PeerRouter(settings, recovered.incarnation(), transport, random.nextLong(), machine::checkPeer);
         CoreDriver.Children children = new CoreDriver.Children(
                 logWriter,
                 applier,

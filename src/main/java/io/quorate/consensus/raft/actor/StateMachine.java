@@ -1,9 +1,11 @@
 package io.quorate.consensus.raft.actor;
 
 import io.quorate.consensus.raft.core.log.Bytes;
+import io.quorate.model.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
 
 /**
  * The state machine that Raft replicates. It must be pure and deterministic: the same commands in the same order must
@@ -44,4 +46,9 @@ public interface StateMachine<S> {
 
     /** The state after a command, and the result for its proposer. */
     record Applied<S>(S state, Bytes result) {}
+
+    /** Whether a node with these labels can apply this machine's commands. Any other node exchanges only hellos. */
+    default Verdict checkPeer(Map<String, String> labels) {
+        return Verdict.allowed();
+    }
 }

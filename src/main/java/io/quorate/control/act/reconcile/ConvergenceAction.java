@@ -3,7 +3,6 @@ package io.quorate.control.act.reconcile;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.IntentChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -182,9 +181,7 @@ final class ConvergenceAction {
     }
 
     private PlanReport run(Plan plan, ServerRepair.Converge repair, StepGuard guard) {
-        if (wasRunning
-                && services.log().supports(Formats.V7)
-                && guard.rejectionReason().isEmpty()) {
+        if (wasRunning && guard.rejectionReason().isEmpty()) {
             storedEntry()
                     .filter(stored -> stored.equals(repair.entry()) && stored.isStoppedReplica())
                     .ifPresent(stored ->
@@ -241,7 +238,6 @@ final class ConvergenceAction {
         } else if (action instanceof NeedsOperator
                 && entry.role() == Role.CANDIDATE
                 && entry.wantedSource().isPresent()
-                && services.log().supports(Formats.V7)
                 && !state().recoveries().serverStatuses().isFenced(key)) {
             // Without a source and a status, the server would look like a cluster of its own.
             services.tasks()

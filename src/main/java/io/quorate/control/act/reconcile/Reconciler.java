@@ -1,6 +1,7 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.operations.executor.LeaderLease;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -65,13 +67,15 @@ public final class Reconciler {
     private final ReplicatedLog log;
     private final Settings settings;
     private final ClusterLookup clusters;
-    private final TrackedStatuses statuses;
+    private final AwaitedServers awaitedServers;
     private final ForcedReconnects reconnects;
     private final RepairActions actions;
     private final ServerFacts.Activity activity;
     private final Map<InstanceKey, Observation> observations = new ConcurrentHashMap<>();
     private final Map<InstanceKey, RepairSchedule> schedules = new ConcurrentHashMap<>();
     private final AtomicInteger runningRepairs = new AtomicInteger();
+
+    private volatile CompletableFuture<?> statusMigration = CompletableFuture.completedFuture(null);
 
     /** The monitored servers as of the last cleanup. */
     private volatile Set<InstanceKey> lastMonitoredServers = Set.of();
@@ -112,7 +116,7 @@ public final class Reconciler {
         this.log = services.log();
         this.settings = settings;
         this.clusters = clusters;
-        this.statuses = new TrackedStatuses(log, services.tasks(), onAwaitedServersChanged);
+        this.awaitedServers = new AwaitedServers(onAwaitedServersChanged);
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
         this.actions =
@@ -132,19 +136,34 @@ public final class Reconciler {
         Observation previous = observations.put(observation.key(), observation);
         expectSemiSyncPlugins(observation);
         if (!log.leadership().isLeader()) {
-            statuses.resetAsFollower();
+            awaitedServers.update(ServerStatuses.EMPTY);
             Optional.ofNullable(schedules.get(observation.key())).ifPresent(RepairSchedule::resetAsFollower);
             return;
         }
-        statuses.proposeMigrationIfNeeded();
+        storeStatusesOnce();
         if (previous == null || !isUnchangedReplicaOfLargeFleet(previous, observation)) {
             schedules.computeIfAbsent(observation.key(), RepairSchedule::new).markDue(Trigger.CLUSTER_PROBE);
         }
         enqueue(observation.key(), Trigger.PROBE);
-        statuses.of(log.state())
+        statusesOf(log.state())
                 .findByPrimary(observation.key())
                 .filter(FenceRules::appliesTo)
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
+    }
+
+    /** A new store, like one of log format 1, holds no statuses before this change. A duplicate has no effect. */
+    private void storeStatusesOnce() {
+        if (log.state().recoveries().statuses().isEmpty() && statusMigration.isDone()) {
+            statusMigration = log.propose(new RecoveryChange.MigrateServerStatuses(
+                            services.tasks().instant()))
+                    .toCompletableFuture();
+        }
+    }
+
+    private ServerStatuses statusesOf(ReplicatedState state) {
+        ServerStatuses statuses = state.recoveries().serverStatuses();
+        awaitedServers.update(statuses);
+        return statuses;
     }
 
     private boolean isUnchangedReplicaOfLargeFleet(Observation previous, Observation latest) {
@@ -201,7 +220,7 @@ public final class Reconciler {
     private SortedSet<InstanceKey> serversWithUnfinishedWork(ReplicatedState state) {
         SortedSet<InstanceKey> keys = new TreeSet<>();
         keys.addAll(state.clusterIntents().unfinishedServers().toList());
-        statuses.of(state).all().stream()
+        statusesOf(state).all().stream()
                 .filter(ServerStatus::isRepointPending)
                 .forEach(status -> keys.add(status.key()));
         state.metadata().tags().forEach((key, tags) -> {
@@ -274,7 +293,7 @@ public final class Reconciler {
     private ServerFacts facts(RepairSchedule schedule) {
         InstanceKey key = schedule.key();
         ReplicatedState state = log.state();
-        ServerStatuses currentStatuses = statuses.of(state);
+        ServerStatuses currentStatuses = statusesOf(state);
         Instant now = services.tasks().instant();
         RepairMemory memory = schedule.memory();
         memory.update(key, state, currentStatuses, Optional.ofNullable(observations.get(key)), now);
@@ -306,7 +325,7 @@ public final class Reconciler {
                         .isPresent()
                 && log.leadership().isLeader()
                 && state.recoveries().isLargeOutage(services.tasks().instant())
-                && statuses.of(state).isFenced(key);
+                && statusesOf(state).isFenced(key);
     }
 
     /** Whether the server's latest probe failed; false for a server that was not probed yet. */

@@ -9,7 +9,6 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.executor.LeaderLease;
@@ -212,9 +211,7 @@ final class ReplicaReconnect {
                 || (interruptedIntent.isEmpty() && log.leadership().isLeader());
         if (needsTag
                 && !storeIntent(new ReconnectIntent(
-                        source(),
-                        replica().netTimeout(),
-                        channelBefore.get().isOnlySqlThreadStopped() && log.supports(Formats.V7)))) {
+                        source(), replica().netTimeout(), channelBefore.get().isOnlySqlThreadStopped()))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         // While this node waited for the commit, another leader may have removed the tag again.

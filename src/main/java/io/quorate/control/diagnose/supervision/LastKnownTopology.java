@@ -3,7 +3,6 @@ package io.quorate.control.diagnose.supervision;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.FleetState;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -153,7 +152,6 @@ public final class LastKnownTopology {
         mustKeepRecord |= storedRecord != null && updateWritableTag(storedRecord, isRecordOutdated, observation);
         return isRecordOutdated
                 && !mustKeepRecord
-                && log.supports(Formats.V2)
                 && !isUnprovenSubstitute(storedRecord, server)
                 && !FormerPrimaries.needsEarlierRecord(log.state(), observation);
     }

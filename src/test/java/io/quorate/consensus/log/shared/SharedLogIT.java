@@ -11,6 +11,7 @@ import io.quorate.consensus.journal.mysql.MysqlConnections;
 import io.quorate.consensus.journal.mysql.MysqlStore;
 import io.quorate.consensus.journal.shared.Lease;
 import io.quorate.consensus.journal.shared.LeaseTable;
+import io.quorate.consensus.journal.shared.NodeTable;
 import io.quorate.consensus.journal.shared.SharedStore;
 import io.quorate.consensus.journal.store.JournalDamagedException;
 import io.quorate.consensus.journal.store.JournalInUseException;
@@ -18,6 +19,7 @@ import io.quorate.consensus.journal.store.Session;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.consensus.log.OutcomeUnknown;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -27,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -49,6 +52,25 @@ class SharedLogIT {
     @AfterEach
     void stop() {
         logs.close();
+    }
+
+    @Test
+    void aNodeNeitherLeadsNorWritesBesideARunningNodeOfAnOutdatedRelease() {
+        SharedStore store =
+                new SharedStore(logs.settings(server.port(), Map.of()).mysql(), Duration.ofSeconds(2));
+        store.open();
+        store.connect();
+        NodeTable.writeHeartbeat(store, new NodeTable.Identity("token", "old", "", "test", Formats.V6), 0, List.of());
+        SharedLog log = logs.start(server.port());
+
+        assertThat(log.problem()).get().asString().contains("old", Formats.UPGRADE_REMEDY);
+        assertThat(log.leadership().isLeader()).isFalse();
+        assertThatThrownBy(() -> join(log.propose(put("early", "1")))).hasCauseInstanceOf(LogUnavailable.class);
+
+        NodeTable.remove(store, "token");
+        store.close();
+        SharedLogs.write(log, "late");
+        assertThat(log.state().format()).isEqualTo(Formats.CURRENT);
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.quorate.consensus.raft.core.message.AppendRequest;
 import io.quorate.consensus.raft.core.message.Message;
 import io.quorate.consensus.raft.core.message.SnapshotChunk;
 import io.quorate.consensus.raft.core.transfer.ChunkSender;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,7 @@ class CoreDriverSnapshotTest {
                         TestInbox.<SnapshotWriter.Answer>create().getRef(),
                         TestInbox.<Applier.Event>create().getRef(),
                         index -> {}),
-                new PeerRouter(settings, INCARNATION, noOpTransport(), 1),
+                new PeerRouter(settings, INCARNATION, noOpTransport(), 1, _ -> Verdict.allowed()),
                 new MembershipPlanner(settings, INCARNATION));
     }
 

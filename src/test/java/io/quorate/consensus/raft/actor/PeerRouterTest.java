@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorate.consensus.log.ReplicatedStateMachine;
 import io.quorate.consensus.raft.actor.transport.Payload;
 import io.quorate.consensus.raft.actor.transport.RaftTransport;
 import io.quorate.consensus.raft.actor.transport.WireMessage;
@@ -23,6 +24,7 @@ import io.quorate.consensus.raft.core.membership.Suffrage;
 import io.quorate.consensus.raft.core.message.AppendRequest;
 import io.quorate.consensus.raft.core.message.AppendResponse;
 import io.quorate.consensus.raft.core.message.VoteRequest;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,7 @@ class PeerRouterTest {
     private final RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults(
             "127.0.0.1", 1, List.of(SELF.text(), BOUND_VOTER.text(), UNBOUND_VOTER.text()));
     private final List<WireMessage> sentMessages = new ArrayList<>();
-    private final PeerRouter router = new PeerRouter(settings, INCARNATION, recordingTransport(), 1);
+    private PeerRouter router = new PeerRouter(settings, INCARNATION, recordingTransport(), 1, _ -> Verdict.allowed());
     private long sequence;
 
     private RaftTransport recordingTransport() {
@@ -129,6 +131,34 @@ class PeerRouterTest {
         assertThat(accepts(UNBOUND_VOTER, OTHER_INCARNATION, APPEND_REQUEST)).isTrue();
         assertThat(accepts(new NodeId("127.0.0.1:4"), INCARNATION, APPEND_REQUEST))
                 .isFalse();
+    }
+
+    @Test
+    void anIncompatibleMemberExchangesOnlyHellosUntilItIsUpgraded() {
+        router =
+                new PeerRouter(settings, INCARNATION, recordingTransport(), 1, new ReplicatedStateMachine()::checkPeer);
+        router.update(bootstrappedState(1));
+        Optional<RaftClusterId> cluster = Optional.of(OWN_CLUSTER);
+        assertThat(router.send(BOUND_VOTER, APPEND_REQUEST, 0))
+                .as("by its recorded labels")
+                .isFalse();
+        assertThat(router.refusedPeers(0)).isEmpty();
+
+        assertThat(accepts(cluster, BOUND_VOTER, INCARNATION, hello(true, true, List.of(), Map.of("format", "6"))))
+                .isTrue();
+        assertThat(router.send(BOUND_VOTER, APPEND_REQUEST, 0)).isFalse();
+        assertThat(accepts(cluster, BOUND_VOTER, INCARNATION, VOTE_REQUEST)).isFalse();
+        assertThat(router.refusedPeers(0)).containsExactly(BOUND_VOTER);
+        assertThat(router.refusedPeers(MembershipPlanner.HELLO_TTL_NANOS))
+                .as("it has been stopped")
+                .isEmpty();
+        assertThat(sentMessages).isEmpty();
+
+        assertThat(accepts(cluster, BOUND_VOTER, INCARNATION, hello(true, true, List.of(), Map.of("format", "7"))))
+                .isTrue();
+        assertThat(router.send(BOUND_VOTER, APPEND_REQUEST, 0)).isTrue();
+        assertThat(accepts(cluster, BOUND_VOTER, INCARNATION, VOTE_REQUEST)).isTrue();
+        assertThat(router.refusedPeers(0)).isEmpty();
     }
 
     /** This happens after {@code raft recover}, when members of the old cluster are added again with their old logs. */

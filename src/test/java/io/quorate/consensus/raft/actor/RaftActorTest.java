@@ -30,6 +30,7 @@ import io.quorate.consensus.raft.core.message.ReadIndexRequest;
 import io.quorate.consensus.raft.core.message.ReadIndexResponse;
 import io.quorate.consensus.raft.core.message.TimeoutNow;
 import io.quorate.consensus.raft.core.message.VoteRequest;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ class RaftActorTest {
                 core.start(DurableState.EMPTY, System.nanoTime(), 1),
                 publishedState,
                 children,
-                new PeerRouter(settings, INCARNATION, recordingTransport(), 1),
+                new PeerRouter(settings, INCARNATION, recordingTransport(), 1, _ -> Verdict.allowed()),
                 new MembershipPlanner(settings, INCARNATION));
         return RaftActor.create(context, coreDriver, new Deadlines(Duration.ofSeconds(10)), Duration.ofMillis(10));
     }));

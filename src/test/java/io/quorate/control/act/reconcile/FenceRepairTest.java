@@ -12,7 +12,6 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RecoveryChange.Acknowledge;
@@ -43,12 +42,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every test runs twice: with Raft log format 2, and with a Raft member that supports only format 1. */
-@ParameterizedClass
-@ValueSource(ints = {Formats.V1, Formats.V2})
 class FenceRepairTest {
 
     private static final List<String> FENCE_CALLS = List.of("setReadOnly true");
@@ -63,8 +59,7 @@ class FenceRepairTest {
     private Set<InstanceKey> reportedFencedServers = Set.of();
     private Reconciler reconciler = newReconciler(Duration.ofHours(24));
 
-    FenceRepairTest(int format) {
-        log.limitFormat(format);
+    FenceRepairTest() {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")))));
     }
 
@@ -250,7 +245,6 @@ class FenceRepairTest {
         String uid = pastRecoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))));
-        log.limitFormat(Formats.V2);
         probe("db2", DB1_WRITABLE);
         log.propose(new RecoveryChange.AbandonRecovery(uid, "the leader died", now));
         probe("db1", DB1_WRITABLE);
@@ -259,13 +253,40 @@ class FenceRepairTest {
 
     @Test
     void anUpgradeDoesNotFenceServersThatWereBackInUse() {
-        String uid = pastRecoveries.addCompleted("db1", "db2");
-        log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 came back read-only"))));
+        addReturnUnderFirstRelease();
         pastRecoveries.addCompleted("db5", "db6");
         assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
         now = now.plus(Duration.ofDays(2));
         assertThat(probe("db5", "db6 primary\ndb5")).isEmpty();
         assertThat(List.of(state("db1"), state("db5"))).containsOnly(State.RELEASED);
+    }
+
+    @Test
+    void anUpgradeFencesAReturnedServerThatIsUnused() {
+        addReturnUnderFirstRelease();
+        probe("db1", DB1_READ_ONLY);
+        assertThat(state("db1")).isEqualTo(State.FENCED);
+        assertThat(probe("db1", "db2 primary\ndb1 uptime=1s")).isEqualTo(FENCE_CALLS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db1 refused", "db1 read-only\n+ db7"})
+    void anUpgradeReportsAReturnedServerThatMayBeInUseAndLeavesItAlone(String returnedServer) {
+        addReturnUnderFirstRelease();
+        probe("db1", "db2 primary\n" + returnedServer);
+        probe("db1", "db2 primary\n" + returnedServer);
+        assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
+        ServerStatus status =
+                log.state().recoveries().serverStatuses().of(key("db1")).orElseThrow();
+        assertThat(status.state()).isEqualTo(State.LOST);
+        assertThat(status.flags()).containsExactly(ServerStatus.Flag.REJOIN_REFUSED);
+        assertThat(status.isLeftBehind()).isTrue();
+    }
+
+    private void addReturnUnderFirstRelease() {
+        String uid = pastRecoveries.addCompleted("db1", "db2");
+        log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 came back read-only"))));
+        assertThat(state("db1")).isEqualTo(State.UNVERIFIED);
     }
 
     @Test

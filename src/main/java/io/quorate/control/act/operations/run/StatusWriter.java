@@ -3,11 +3,9 @@ package io.quorate.control.act.operations.run;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.SetServerStatus;
-import io.quorate.consensus.statemachine.StatusMigration;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
@@ -19,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Commits changes of {@link ServerStatus}, in a format that every Raft member supports. */
+/** Commits changes of {@link ServerStatus}. */
 public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -27,12 +25,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     /** Builds the change to propose. The message appears in the recovery's timeline and may be empty. */
     public Change statusChange(String uid, InstanceKey key, ServerStatus.Event event, String message) {
-        return inSupportedFormat(log, new SetServerStatus(uid, key, event, tasks.instant(), message));
-    }
-
-    private static Change inSupportedFormat(ReplicatedLog log, SetServerStatus change) {
-        boolean isMigrated = log.state().recoveries().statuses().isPresent();
-        return isMigrated || log.supports(Formats.V2) ? change : StatusMigration.asSteps(change);
+        return new SetServerStatus(uid, key, event, tasks.instant(), message);
     }
 
     /**
@@ -71,14 +64,12 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
                 .recoveries()
                 .serverStatuses()
                 .fenceOf(key)
-                .map(status -> inSupportedFormat(
-                        log,
-                        new SetServerStatus(
-                                status.recoveryUid(),
-                                key,
-                                ServerStatus.Event.RELEASED,
-                                now,
-                                key + " is no longer fenced: released by an operator")));
+                .map(status -> new SetServerStatus(
+                        status.recoveryUid(),
+                        key,
+                        ServerStatus.Event.RELEASED,
+                        now,
+                        key + " is no longer fenced: released by an operator"));
     }
 
     private Optional<Change> endDowntimeChange(InstanceKey key) {

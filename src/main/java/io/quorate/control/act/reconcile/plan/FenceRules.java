@@ -11,7 +11,6 @@ import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
-import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -26,6 +25,9 @@ import java.util.stream.Stream;
  * or lost replica has rejoined or has become the primary again.
  */
 public final class FenceRules {
+
+    static final String RETURNED_READ_ONLY =
+            " came back and is read-only; it stays fenced until you run rejoin or release-fence";
 
     private static final Duration UPTIME_PRECISION = Duration.ofMillis(1500);
 
@@ -48,7 +50,9 @@ public final class FenceRules {
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return fenceAfterRestart(facts).or(() -> of(facts).flatMap(FenceRules::nextRepair));
+        return FirstReleaseStatuses.migration(facts)
+                .or(() -> fenceAfterRestart(facts))
+                .or(() -> of(facts).flatMap(FenceRules::nextRepair));
     }
 
     private static Optional<ServerRepair> fenceAfterRestart(ServerFacts facts) {
@@ -71,13 +75,9 @@ public final class FenceRules {
     private Optional<ServerRepair> nextRepair() {
         Optional<Instance> server = facts.reachableInstance(status.key());
         if (server.isEmpty()) {
-            // A fence migrated from Quorate's first release expires after AwaitFailedPrimaryHours. If the fence has
-            // not expired yet, make it permanent.
-            return status.has(Flag.MIGRATED) && status.isFenced() && isWithinLegacyFencePeriod()
-                    ? statusChange(Event.FENCE, "")
-                    : releaseIfPrimaryAgain();
+            return releaseIfPrimaryAgain();
         }
-        if (!server.get().isReadOnly() && (status.isFenced() || status.state() == State.UNVERIFIED)) {
+        if (!server.get().isReadOnly() && status.isFenced()) {
             return repairForWritableServer(server.get());
         }
         return !isRecoveryRunning() && isProbedSinceStatusChange()
@@ -86,9 +86,6 @@ public final class FenceRules {
     }
 
     private Optional<ServerRepair> repairForWritableServer(Instance server) {
-        if (status.state() == State.UNVERIFIED || (status.has(Flag.MIGRATED) && !isWithinLegacyFencePeriod())) {
-            return statusChange(Event.RELEASED, " was writable before the upgrade and is not fenced");
-        }
         Instant serverStartTime = facts.latestValidObservation()
                 .flatMap(Observation::lastChecked)
                 .orElse(facts.now())
@@ -114,9 +111,8 @@ public final class FenceRules {
                     : Optional.of(new ServerRepair.RecordRejoin(
                             status, server.channel().orElseThrow().source()));
         }
-        if (status.state() == State.FENCE_PENDING || (status.state() == State.UNVERIFIED && isStandalone(server))) {
-            return statusChange(
-                    Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
+        if (status.state() == State.FENCE_PENDING) {
+            return statusChange(Event.FENCED, RETURNED_READ_ONLY);
         }
         return releaseIfPrimaryAgain();
     }
@@ -249,14 +245,6 @@ public final class FenceRules {
         return Optional.of(new ServerRepair.ChangeStatus(status, event, messageSuffix));
     }
 
-    /**
-     * Whether {@code AwaitFailedPrimaryHours} has not yet passed since the status was set. The first release of Quorate
-     * fenced an old primary only for that long.
-     */
-    private boolean isWithinLegacyFencePeriod() {
-        return facts.now().isBefore(status.since().plus(facts.failedPrimaryWaitPeriod()));
-    }
-
     private boolean isRecoveryRunning() {
         return Claims.recoveryOn(facts.state(), status.failed()).isPresent();
     }
@@ -278,9 +266,5 @@ public final class FenceRules {
         return replicasOfCandidate()
                 .filter(replica -> facts.reachableInstance(replica).isPresent())
                 .anyMatch(replica -> oldPrimary.replicas().isEmpty() || formerReplicas.contains(replica));
-    }
-
-    private static boolean isStandalone(Instance server) {
-        return !server.isReplica() && server.replicas().isEmpty();
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * can restart the thread and restore the timeout if this node crashes.
  *
  * @param netTimeoutSeconds the replica's original {@code replica_net_timeout} in seconds
- * @param wasSqlThreadStopped if false, two stopped threads show that an operator has stopped the replica since. Needs log format 7
+ * @param wasSqlThreadStopped if false, two stopped threads show that an operator has stopped the replica since
  */
 public record ReconnectIntent(InstanceKey source, long netTimeoutSeconds, boolean wasSqlThreadStopped) {
     public static final String TAG = ForcedReconnect.TAG;

@@ -2,7 +2,6 @@ package io.quorate.control.act.recovery.run;
 
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.DerivedIntents;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
@@ -47,7 +46,6 @@ public final class IntentWriter {
 
     private final Set<InstanceKey> settled = new TreeSet<>();
     private ClusterIntent intent;
-    private boolean isStored;
     private Optional<RecordIntent> latestProposal = Optional.empty();
     private CompletionStage<Optional<String>> latestCommit = CompletableFuture.completedFuture(Optional.empty());
 
@@ -97,11 +95,6 @@ public final class IntentWriter {
     /** What earlier recoveries have recorded. */
     public ClusterIntent earlier() {
         return earlier;
-    }
-
-    /** False before log format 7, when only statuses and tags can pass work on to the reconciler. */
-    boolean isStored() {
-        return isStored;
     }
 
     /** Records the state of a server that this recovery has not changed yet. Any other entry only follows a start by hand. */
@@ -172,7 +165,9 @@ public final class IntentWriter {
 
     /** The entries to drop when the recovery ends. */
     public List<InstanceKey> entriesToDrop() {
-        return isStored ? List.copyOf(intent.without(unsettled()).servers().keySet()) : List.of();
+        return latestProposal.isPresent()
+                ? List.copyOf(intent.without(unsettled()).servers().keySet())
+                : List.of();
     }
 
     /** Proposes the intent, with the running replicas that are about to be stopped. */
@@ -180,16 +175,11 @@ public final class IntentWriter {
         propose(new RecoveryIntent(withInherited(replicas), Optional.empty()));
     }
 
-    /**
-     * Adds to the latest proposal. A candidate that was given up stays named, because it may have been promoted. Before log
-     * format 7, naming it again would end its fence.
-     */
+    /** Adds to the latest proposal. A candidate that was given up stays named, because it may have been promoted. */
     public void proposeMoreStops(List<InstanceKey> replicas) {
         propose(new RecoveryIntent(
                 withProposed(replicas),
-                latestProposal
-                        .filter(last -> isStored)
-                        .flatMap(last -> last.intent().successor())));
+                latestProposal.flatMap(last -> last.intent().successor())));
     }
 
     /** Proposes the intent, with the candidate whose promotion is about to begin. */
@@ -222,7 +212,7 @@ public final class IntentWriter {
     /** Proposes what has been added to the intent since its last proposal, if anything. */
     public void proposeAdditions() {
         latestProposal
-                .filter(last -> isStored && !last.cluster().equals(Optional.of(intent)))
+                .filter(last -> !last.cluster().equals(Optional.of(intent)))
                 .ifPresent(last -> propose(last.intent()));
     }
 
@@ -240,12 +230,7 @@ public final class IntentWriter {
 
     private void propose(RecoveryIntent summary) {
         ReplicatedLog log = context.services().log();
-        isStored = log.supports(Formats.V7);
-        RecordIntent change = new RecordIntent(
-                request.uid(),
-                context.lease().epoch(),
-                summary,
-                Optional.of(intent).filter(_ -> isStored));
+        RecordIntent change = new RecordIntent(request.uid(), context.lease().epoch(), summary, Optional.of(intent));
         if (summary.successor().isEmpty() && latestProposal.equals(Optional.of(change))) {
             return;
         }

@@ -233,10 +233,6 @@ public final class PromotionChanges {
             addressKeys.addAll(List.of(baseKey + "/ipv4", baseKey + "/ipv6"));
         }
         return new PublishSuccessor(
-                request.uid(),
-                entries,
-                addressKeys,
-                held.filter(gtids -> services.log().supports(Formats.V7))
-                        .map(gtids -> RequiredGtids.of(gtids, request.uid())));
+                request.uid(), entries, addressKeys, held.map(gtids -> RequiredGtids.of(gtids, request.uid())));
     }
 }

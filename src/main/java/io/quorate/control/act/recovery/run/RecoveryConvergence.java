@@ -63,15 +63,6 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 .settle(servers.stream()
                         .filter(key -> !result.waiting().containsKey(key))
                         .toList());
-        if (!context.intent().isStored() && result.interruption().isEmpty() && !context.mustStop()) {
-            Map<InstanceKey, String> replicas = new TreeMap<>(result.waiting());
-            replicas.keySet()
-                    .retainAll(context.intent()
-                            .current()
-                            .serversWhere(entry -> entry.previousSource().isPresent()
-                                    && entry.wantedSource().isPresent()));
-            context.tasks().await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(replicas));
-        }
         return result;
     }
 
