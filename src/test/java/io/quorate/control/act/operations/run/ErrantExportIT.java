@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Exports transactions of real servers, deletes their rows, and replays the file with the commands of
- * {@code docs/reference/exports.md}.
+ * {@code docs/reference/erasure.md}.
  */
 @ParameterizedClass
 @MethodSource("versions")
@@ -279,12 +279,12 @@ class ErrantExportIT {
                 + " --verbose --base64-output=decode-rows \"$FILE\"";
 
         assertThat(programs.run(command, saveEverythingAfter(elsewhere))).contains("@2='readable'");
-        assertThat(Path.of("docs/reference/exports.md")).content().contains(command);
+        assertThat(Path.of("docs/reference/erasure.md")).content().contains(command);
     }
 
     @Test
     void theManualHasTheTestedCommand() throws IOException {
-        assertThat(Files.readString(Path.of("docs/reference/exports.md")))
+        assertThat(Files.readString(Path.of("docs/reference/erasure.md")))
                 .contains(isMariaDb ? MARIADB_REPLAY : MYSQL_REPLAY);
     }
 
