@@ -42,24 +42,6 @@ class ExpectedFailuresTest {
     }
 
     @Test
-    void aMariaDbReplicaThatConnectsToAHungPrimaryStillDelaysTheFailover() {
-        Simulation.run(sim -> {
-            sim.setFlavor(Flavor.MARIADB);
-            sim.addCluster("db1", "db2");
-            sim.start();
-            sim.faults().kill("db2");
-            sim.faults().beginOutage("db1", Faults.Outage.HANG);
-
-            sim.faults().restart("db2", /* isWritable= */ false, 0);
-
-            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(45)))
-                    .isFalse();
-            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(5)))
-                    .isTrue();
-        });
-    }
-
-    @Test
     void aSecondRestartStillHidesThatAPrimaryHasReusedGtids() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {
             Simulation sim = script.sim();
@@ -106,30 +88,6 @@ class ExpectedFailuresTest {
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
                     .isFalse();
-        });
-    }
-
-    @Test
-    void anOldConnectionErrorOfAMariaDbReplicaStillConfirmsAFailure() {
-        rejectReplicaAndThenNodes(Flavor.MYSQL);
-
-        assertThatThrownBy(() -> rejectReplicaAndThenNodes(Flavor.MARIADB))
-                .rootCause()
-                .hasMessageStartingWith("HEALTHY_PRIMARY_KEPT");
-    }
-
-    private static void rejectReplicaAndThenNodes(Flavor flavor) {
-        RoleChangeScript.run(flavor, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2");
-            script.start();
-            sim.server("db2").setConnectRetry(Duration.ofMinutes(1));
-            sim.server("db1").setRejecting(/* replicas= */ true, /* nodes= */ false);
-            sim.server("db2").stopReplication(ReplicationThreads.IO);
-            sim.server("db2").startReplication(ReplicationThreads.IO);
-            sim.sleep(Duration.ofMillis(500));
-            sim.server("db1").setRejecting(/* replicas= */ false, /* nodes= */ true);
-            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
         });
     }
 

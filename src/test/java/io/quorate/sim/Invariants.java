@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
@@ -95,8 +94,7 @@ final class Invariants {
         simulation.traceSetup("settling");
         stopClients.run();
         Optional<InvariantViolation> violation = Optional.empty();
-        while (loop.now() - Math.max(startNanos, simulation.faults().lastFaultChangeNanos())
-                < settleTimeoutNanos() + repeatedFailoverNanos()) {
+        while (loop.now() - Math.max(startNanos, simulation.faults().lastFaultChangeNanos()) < settleTimeoutNanos()) {
             simulation.sleep(CHECK_INTERVAL);
             List<FinalStateChecks> checks = simulation.checkedClusters().stream()
                     .map(cluster -> new FinalStateChecks(simulation, loop, cluster))
@@ -112,27 +110,6 @@ final class Invariants {
         }
         loop.fail(violation.orElseThrow());
         loop.throwIfFailed();
-    }
-
-    /**
-     * A refused failover of a hung MariaDB primary is repeated, and each attempt waits a minute for its replicas to stop. That
-     * is a known issue, with a case in {@link ExpectedFailuresTest}. The final state is checked between two attempts.
-     */
-    private long repeatedFailoverNanos() {
-        boolean isRepeated = simulation.servers().stream()
-                .filter(server -> server.flavor() == Flavor.MARIADB)
-                .filter(server -> simulation
-                        .faults()
-                        .ongoingOutage(server)
-                        .filter(period -> period.outage.affectsReplicas() && period.outage != Faults.Outage.KILL)
-                        .isPresent())
-                .anyMatch(server -> simulation
-                                .state()
-                                .recoveries()
-                                .endedAttemptsSince(server.key(), 0)
-                                .size()
-                        > 1);
-        return isRepeated ? Duration.ofMinutes(2).toNanos() : 0;
     }
 
     /** Whether an operator forced the replacement of a primary that may be alive. */

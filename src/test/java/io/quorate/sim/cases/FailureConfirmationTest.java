@@ -2,12 +2,14 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -76,6 +78,31 @@ class FailureConfirmationTest {
             assertThat(stoppedReplica.isReplicating()).isFalse();
             cluster.startReplication("replica2");
             cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2", "replica3");
+        });
+    }
+
+    /** Only MySQL records when the replica's error occurred. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aConnectionErrorFromJustBeforeTheFailureConfirmsNothing(Flavor flavor) {
+        Simulation.run(sim -> {
+            sim.setFlavor(flavor);
+            sim.addCluster("primary", "replica1");
+            sim.start();
+            sim.sleep(SimCluster.OBSERVATION_PERIOD);
+            SimServer primary = sim.server("primary");
+            SimServer replica = sim.server("replica1");
+            replica.setConnectRetry(Duration.ofMinutes(1));
+            primary.setRejecting(/* replicas= */ true, /* nodes= */ false);
+            replica.stopReplication(ReplicationThreads.IO);
+            replica.startReplication(ReplicationThreads.IO);
+            sim.sleep(Duration.ofMillis(500));
+
+            primary.setRejecting(/* replicas= */ false, /* nodes= */ true);
+
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            assertThat(replica.isReplicating()).isTrue();
+            assertThat(replica.isReadOnly()).isTrue();
         });
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.sim.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
@@ -188,6 +189,45 @@ class StallTest {
             cluster.endDowntime("primary");
 
             cluster.assertReplicasFollowSuccessor(cluster.awaitRecovery(), REPLICAS);
+        });
+    }
+
+    /** MariaDB cannot stop an I/O thread that is connecting, so the next failover waits for the attempts that a rollback begins. */
+    @Test
+    void aRollbackLeavesNoMariaDbReplicaConnectingToAHungPrimaryForLong() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("primary", REPLICAS);
+            sim.hooks().fail(HookPoint.FENCING);
+            sim.start();
+            sim.faults().beginOutage("primary", Outage.HANG);
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+
+            sim.hooks().set(HookPoint.FENCING, Duration.ZERO, values -> true);
+
+            assertThat(sim.waitUntil(
+                            () -> Stream.of(REPLICAS).map(sim::server).anyMatch(SimServer::isWritable),
+                            Duration.ofSeconds(35)))
+                    .isTrue();
+        });
+    }
+
+    /** Until then the replica cannot drop its source, and would follow the old primary after another restart. */
+    @Test
+    void aRestartedMariaDbReplicaIsPromotedOnlyOnceItsConnectionAttemptHasEnded() {
+        Simulation.run(sim -> {
+            sim.setFlavor(Flavor.MARIADB);
+            sim.addCluster("db1", "db2");
+            sim.start();
+            sim.faults().kill("db2");
+            sim.faults().beginOutage("db1", Outage.HANG);
+
+            sim.faults().restart("db2", /* isWritable= */ false, 0);
+
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(45)))
+                    .isFalse();
+            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(5)))
+                    .isTrue();
         });
     }
 }

@@ -72,7 +72,10 @@ record ThreadStart(ConvergenceInput input) {
         if (wanted.io() && steps.stream().noneMatch(Step.SetSemiSync.class::isInstance) && needsSemiSyncBack(source)) {
             steps.add(new Step.SetSemiSync(key, Step.SetSemiSync.Side.REPLICA, true));
         }
-        if (wanted.io() && !isBack && (wanted.sql() || !input.entry().keepsSqlThreadStopped())) {
+        boolean hasShortTimeout = isBack
+                ? wanted.sql() && mayHangOnFailedPrimary()
+                : wanted.sql() || !input.entry().keepsSqlThreadStopped();
+        if (wanted.io() && hasShortTimeout) {
             steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
         } else if (wanted.io()) {
             steps.add(new Step.StartReplication(key, channel, wanted.sql() ? Step.Threads.BOTH : Step.Threads.IO));
@@ -87,6 +90,11 @@ record ThreadStart(ConvergenceInput input) {
             steps.add(awaitReplicating(channel));
         }
         return Run.of(steps, isBack || input.isInRecovery());
+    }
+
+    /** MariaDB cannot stop an I/O thread that is connecting, and the next failover would wait for it. */
+    private boolean mayHangOnFailedPrimary() {
+        return input.entry().isOfFailover() && input.server().version().isMariaDb();
     }
 
     /** A failover disables semi-sync on each replica that it stops. */

@@ -21,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,9 +36,6 @@ final class ConnectionRecheck {
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
-
-    /** Linux's ECONNREFUSED and ECONNRESET, which a dead process causes and a network outage does not. */
-    private static final Pattern REFUSED_OR_RESET = Pattern.compile("[( ](111|104)[ )]");
 
     private final RecoveryContext context;
 
@@ -94,13 +90,12 @@ final class ConnectionRecheck {
                 .toList();
     }
 
+    /** False on MariaDB and MySQL 5.7, which do not record the precise time of an error. */
     private boolean hasFailedSince(Replica replica, Instant lastHealthy) {
         ServerCheck isErrorRecent =
                 server -> server.ioErrorAge(replica.channel().name())
-                        .map(age -> !context.tasks().instant().minus(age).isBefore(lastHealthy))
-                        .orElseGet(() -> REFUSED_OR_RESET
-                                .matcher(replica.channel().ioError().message())
-                                .find());
+                        .filter(age -> !context.tasks().instant().minus(age).isBefore(lastHealthy))
+                        .isPresent();
         return runCheck(replica, isErrorRecent).orElse(false);
     }
 
