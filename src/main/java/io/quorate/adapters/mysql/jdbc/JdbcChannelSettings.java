@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-final class JdbcChannelSettings implements ChannelSettings.Writer {
+class JdbcChannelSettings implements ChannelSettings.Writer {
 
     private static final String STORED_CREDENTIALS = "SELECT user_name, user_password FROM mysql.slave_master_info"
             + " WHERE user_name <> '' ORDER BY channel_name <> ";

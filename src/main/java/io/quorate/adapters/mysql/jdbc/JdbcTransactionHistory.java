@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-public final class JdbcTransactionHistory implements TransactionHistory.Writer {
+public class JdbcTransactionHistory implements TransactionHistory.Writer {
 
     /** Finds the GTID in an error message such as "Duplicate entry in transaction '…:5', …". */
     private static final Pattern GTID_IN_ERROR_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");

@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.sql.CallDeadline;
+import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.model.ReplicationChannel;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class Reconnection {
      * Implements {@link ServerWriter#startReplicationWithShortTimeout}. Does not wait until the I/O thread has
      * connected.
      */
-    void startWithShortTimeout(ServerConnection connection) throws SQLException {
+    void startWithShortTimeout(Session connection) throws SQLException {
         netTimeout.lower(connection, ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.start(connection, channel, ReplicationThreads.BOTH);
@@ -124,7 +125,7 @@ final class Reconnection {
         return false;
     }
 
-    private boolean awaitConnected(ServerConnection connection, CallDeadline deadline) throws SQLException {
+    private boolean awaitConnected(Session connection, CallDeadline deadline) throws SQLException {
         for (int polls = 0; ; polls++) {
             Optional<ReplicationChannel> channelState =
                     statusSource.read(connection).channel(channel);

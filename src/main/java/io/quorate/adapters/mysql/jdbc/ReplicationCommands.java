@@ -5,7 +5,6 @@ import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
-import io.quorate.adapters.mysql.probe.ProbeScript;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.Row;
@@ -44,7 +43,7 @@ public final class ReplicationCommands {
     /** MariaDB allows only one channel for each source. */
     private static final int CONNECTION_CONFLICTS = 1934;
 
-    private final ProbeScript probeScript;
+    private final ServerProfile.Source profiles;
     private final UnstoredAccounts unstoredAccounts;
     private final Function<InstanceKey, Protection> protections;
     private @Nullable Dialect dialect;
@@ -59,14 +58,14 @@ public final class ReplicationCommands {
     }
 
     /**
-     * @param probeScript supplies the server's profile
+     * @param profiles supplies the server's profile
      * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
      * @param protections for each source
      */
     public ReplicationCommands(
-            ProbeScript probeScript, String credentialsQuery, Function<InstanceKey, Protection> protections) {
+            ServerProfile.Source profiles, String credentialsQuery, Function<InstanceKey, Protection> protections) {
         this.protections = protections;
-        this.probeScript = probeScript;
+        this.profiles = profiles;
         this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
     }
 
@@ -82,23 +81,23 @@ public final class ReplicationCommands {
     Dialect dialect(Session session) throws SQLException {
         Dialect cachedDialect = dialect;
         if (cachedDialect == null) {
-            cachedDialect = Dialect.of(probeScript.loadProfile(session).version());
+            cachedDialect = Dialect.of(profiles.loadProfile(session).version());
             dialect = cachedDialect;
         }
         return cachedDialect;
     }
 
     ServerVersion version(Session session) throws SQLException {
-        return probeScript.loadProfile(session).version();
+        return profiles.loadProfile(session).version();
     }
 
     public boolean isMariaDb(Session session) throws SQLException {
-        return probeScript.loadProfile(session).version().isMariaDb();
+        return profiles.loadProfile(session).version().isMariaDb();
     }
 
     /** One row for each binlog dump thread. */
     List<Row> dumpThreads(Session session) throws SQLException {
-        boolean hasPerformanceSchema = probeScript.loadProfile(session).hasPerformanceSchema();
+        boolean hasPerformanceSchema = profiles.loadProfile(session).hasPerformanceSchema();
         return queryFirstSupported(session, dialect(session).dumpThreads(hasPerformanceSchema));
     }
 
@@ -278,7 +277,7 @@ public final class ReplicationCommands {
     }
 
     void configureSemiSync(Session session, SemiSyncSettings settings) throws SQLException {
-        ServerProfile profile = probeScript.reloadProfile(session);
+        ServerProfile profile = profiles.reloadProfile(session);
         session.queryAll(Statements.configureSemiSync(
                 settings,
                 profile.has("rpl_semi_sync_source_enabled"),
@@ -319,7 +318,7 @@ public final class ReplicationCommands {
      */
     void setReadOnly(Session session, boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
             throws SQLException {
-        ServerProfile profile = probeScript.loadProfile(session);
+        ServerProfile profile = profiles.loadProfile(session);
         boolean hasSuperReadOnly = profile.has("super_read_only");
         session.queryAll(Statements.of(profile.version())
                 .setReadOnly(readOnly, withSuperReadOnly, lockWaitTimeout, hasSuperReadOnly));
@@ -333,9 +332,9 @@ public final class ReplicationCommands {
      */
     void setSemiSyncEnabled(Session session, Function<ServerProfile, String> variable, boolean enabled)
             throws SQLException {
-        ServerProfile cachedProfile = probeScript.loadProfile(session);
+        ServerProfile cachedProfile = profiles.loadProfile(session);
         ServerProfile profile =
-                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : probeScript.reloadProfile(session);
+                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : profiles.reloadProfile(session);
         String name = variable.apply(profile);
         if (!profile.has(name)) {
             if (!enabled) {
@@ -351,9 +350,9 @@ public final class ReplicationCommands {
     }
 
     boolean isSemiSyncSourceEnabled(Session session) throws SQLException {
-        ServerProfile profile = probeScript.loadProfile(session);
+        ServerProfile profile = profiles.loadProfile(session);
         if (!profile.has(profile.semiSyncSourceVariable())) {
-            profile = probeScript.reloadProfile(session);
+            profile = profiles.reloadProfile(session);
         }
         String name = profile.semiSyncSourceVariable();
         return profile.has(name)

@@ -26,11 +26,11 @@ final class ScheduledEventCommands {
             "SELECT event_schema, event_name, status, definer, sql_mode, character_set_client, collation_connection FROM information_schema.events";
 
     /** Sets a short lock wait timeout, because a backup lock blocks {@code ALTER EVENT}. */
-    static final String PREPARE_SESSION =
+    private static final String PREPARE_SESSION =
             "SET @client = @@character_set_client, @collation = @@collation_connection, @mode = @@sql_mode, @wait = @@lock_wait_timeout,"
                     + " sql_log_bin = 0, lock_wait_timeout = 3";
 
-    static final String RESTORE_SESSION =
+    private static final String RESTORE_SESSION =
             "SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = @wait, sql_mode = @mode";
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
@@ -46,7 +46,7 @@ final class ScheduledEventCommands {
         this.disableClause = disableClauseFor(profile.version());
     }
 
-    static String disableClauseFor(ServerVersion version) {
+    private static String disableClauseFor(ServerVersion version) {
         return !version.isMariaDb() && version.isAtLeast(8, 2, 0) ? "DISABLE ON REPLICA" : "DISABLE ON SLAVE";
     }
 
@@ -152,7 +152,7 @@ final class ScheduledEventCommands {
         session.query(statement);
     }
 
-    static String statement(String definer, Name event, String status) {
+    private static String statement(String definer, Name event, String status) {
         return "ALTER DEFINER = " + definer + " EVENT " + SqlText.identifier(event.schema()) + "."
                 + SqlText.identifier(event.name()) + " " + status;
     }

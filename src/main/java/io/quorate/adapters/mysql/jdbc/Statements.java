@@ -1,34 +1,18 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.ChannelOption;
-import io.quorate.adapters.mysql.ReplicationCredentials;
-import io.quorate.adapters.mysql.ReplicationFilter;
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.ServerWriter;
-import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.SqlText;
-import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ChannelSetup;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
-import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
-/**
- * Builds the statements that change a server, for both execution and dry runs. Replication statements come from the
- * {@link Dialect}. A real run reads some facts from the server, such as the semi-sync variable names; a dry run infers
- * them from the version.
- */
+/** Builds statements that change a server. Replication statements come from the {@link Dialect}. */
 public final class Statements {
 
     public static final String FLUSH_BINARY_LOGS = "FLUSH BINARY LOGS";
@@ -57,99 +41,8 @@ public final class Statements {
         return dialect.start(channel, threads);
     }
 
-    /** The statements of {@link ServerWriter#startReplicationWithShortTimeout}. */
-    public List<String> startWithShortTimeout(String channel) {
-        return List.of(
-                NetTimeoutOverride.assignment(Integer.toString(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)),
-                dialect.start(channel, ReplicationThreads.BOTH),
-                NetTimeoutOverride.assignment("<original value>"));
-    }
-
-    public String startUntil(String channel, BinlogCoordinates until) {
-        return dialect.startUntil(channel, until);
-    }
-
-    public String startUntilGtids(String channel, GtidSet until) {
-        return dialect.startUntilGtids(channel, until);
-    }
-
-    public String changeSource(String channel, SourceChange change) {
-        return dialect.changeSource(channel, change);
-    }
-
-    /** @param credentials may hold placeholders, so that a dry run shows no password */
-    public String setCredentials(String channel, ReplicationCredentials credentials) {
-        return dialect.setCredentials(channel, credentials);
-    }
-
-    /** Uses a placeholder for the options, which are not known until the statement is sent. */
-    public String copyOptions(String channel, InstanceKey from) {
-        return dialect.setOptions(
-                channel, Map.of(ChannelOption.SSL, "<SSL and other connection options copied from " + from + ">"));
-    }
-
-    /** A filter that the server already has is not set again. */
-    public List<String> restoreChannel(ChannelSetup setup) {
-        return Stream.concat(
-                        Stream.of(dialect.setOptions(setup.name(), ChannelOption.of(setup, version))),
-                        Stream.of(ReplicationFilter.values())
-                                .filter(filter -> setup.filters().containsKey(filter.name()))
-                                .map(filter -> dialect.setFilter(
-                                        setup.name(), filter, setup.filters().getOrDefault(filter.name(), ""))))
-                .toList();
-    }
-
-    public String disableTls(String channel) {
-        return dialect.setOptions(channel, Map.of(ChannelOption.SSL, "0"));
-    }
-
-    public String resetReplication(String channel) {
-        return dialect.resetReplicaAll(channel);
-    }
-
-    public String setDelay(String channel, Duration delay) {
-        return dialect.setDelay(channel, delay.toSeconds());
-    }
-
-    /** Uses placeholders for the user and password, which are not known until the statement is sent. */
-    public String setAccount(String channel) {
-        return dialect.setCredentials(channel, ReplicationCredentials.of("<user>", Secret.of("<password>")));
-    }
-
-    public List<String> skipNext(String channel) {
-        return dialect.skipNext(channel);
-    }
-
-    public String resetBinaryLogs() {
-        return dialect.resetBinaryLogs();
-    }
-
     public static String purgeBinaryLogs(String file) {
         return "PURGE BINARY LOGS TO " + SqlText.quote(file);
-    }
-
-    public String readBinlogEnd() {
-        return dialect.binlogPosition().get(0);
-    }
-
-    public String readStatus() {
-        return dialect.replicationStatus().get(0);
-    }
-
-    public List<String> setEventsEnabled(List<ScheduledEvents.Name> events, boolean enable) {
-        String status = enable ? "ENABLE" : ScheduledEventCommands.disableClauseFor(version);
-        List<String> statements = new ArrayList<>(List.of(ScheduledEventCommands.PREPARE_SESSION));
-        events.forEach(event -> statements.add(ScheduledEventCommands.statement("<unchanged>", event, status)));
-        statements.add(ScheduledEventCommands.RESTORE_SESSION);
-        if (enable) {
-            statements.add(START_SCHEDULER);
-        }
-        return statements;
-    }
-
-    /** Uses the default variable names of the server's version. */
-    public List<String> configureSemiSync(SemiSyncSettings settings) {
-        return configureSemiSync(settings, hasNewSemiSyncNames(), version.isMariaDb());
     }
 
     static List<String> configureSemiSync(SemiSyncSettings settings, boolean hasNewNames, boolean isMariaDb) {
@@ -163,20 +56,6 @@ public final class Statements {
             statements.add(setPrefix + "wait_for_" + replicaKeyword + "_count = " + settings.waitForReplicas());
         }
         return statements;
-    }
-
-    private boolean hasNewSemiSyncNames() {
-        return !version.isMariaDb() && version.isAtLeast(8, 0, 26);
-    }
-
-    public String setSemiSync(boolean asSource, boolean enabled) {
-        List<String> roleNames = hasNewSemiSyncNames() ? List.of("source", "replica") : List.of("master", "slave");
-        return setGlobal("rpl_semi_sync_" + roleNames.get(asSource ? 0 : 1) + "_enabled", enabled);
-    }
-
-    public List<String> setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) {
-        return setReadOnly(
-                readOnly, withSuperReadOnly, lockWaitTimeout, !version.isMariaDb() && version.isAtLeast(5, 7, 8));
     }
 
     List<String> setReadOnly(
@@ -230,16 +109,6 @@ public final class Statements {
 
     public static String setReplicaPosition(String position) {
         return "SET GLOBAL gtid_slave_pos = " + SqlText.quote(position);
-    }
-
-    /**
-     * On MariaDB, makes new GTIDs continue after the last applied sequence number. Sent before making the server
-     * writable; see {@link io.quorate.adapters.mysql.TransactionHistory.Writer#continueSequenceNumbers}.
-     */
-    public List<String> continueSequenceNumbers() {
-        return version.isMariaDb()
-                ? List.of(setReplicaPosition("<applied GTID position; sent only if the binary log position is lower>"))
-                : List.of();
     }
 
     public static String killQuery(long connectionId) {

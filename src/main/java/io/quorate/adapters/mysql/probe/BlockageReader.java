@@ -54,11 +54,11 @@ public final class BlockageReader {
     private static final int LOCK_WAIT_TIMEOUT = 1205;
 
     private final SessionRunner calls;
-    private final ProbeScript script;
+    private final ServerProfile.Source script;
     private final Runnable disconnect;
 
     /** @param disconnect closes the connection that {@code calls} uses */
-    public BlockageReader(SessionRunner calls, ProbeScript script, Runnable disconnect) {
+    public BlockageReader(SessionRunner calls, ServerProfile.Source script, Runnable disconnect) {
         this.calls = calls;
         this.script = script;
         this.disconnect = disconnect;

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * lose the other results. {@link FailedQueries} decides when the failed statement is retried. Used by one thread at a
  * time.
  */
-public final class ProbeScript {
+public final class ProbeScript implements ServerProfile.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeScript.class);
 
@@ -121,6 +121,7 @@ public final class ProbeScript {
     }
 
     /** Returns the cached profile, or reads it in one round trip. */
+    @Override
     public ServerProfile loadProfile(Session session) throws SQLException {
         ServerProfile cachedProfile = profile;
         if (cachedProfile != null) {
@@ -133,7 +134,7 @@ public final class ProbeScript {
         return sharedProfile;
     }
 
-    /** Reads the profile again, because plugins add variables at run time. */
+    @Override
     public ServerProfile reloadProfile(Session session) throws SQLException {
         ServerProfile loadedProfile = readProfile(session);
         setProfile(loadedProfile);

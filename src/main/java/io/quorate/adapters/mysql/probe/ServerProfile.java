@@ -3,7 +3,9 @@ package io.quorate.adapters.mysql.probe;
 import io.quorate.adapters.mysql.connection.AdminInterface;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.Row;
+import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.model.ServerVersion;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,6 +36,16 @@ public record ServerProfile(
 
     public ServerProfile {
         variables = Set.copyOf(variables);
+    }
+
+    /** Supplies the profile of one server. */
+    public interface Source {
+        ServerProfile loadProfile(Session session) throws SQLException;
+
+        /** Reads the profile again, because plugins add variables at run time. */
+        default ServerProfile reloadProfile(Session session) throws SQLException {
+            return loadProfile(session);
+        }
     }
 
     /** @param rows of {@link Variables#namesStatement()} */

@@ -34,8 +34,7 @@ final class AttachedReplicaCheck {
         this.tasks = tasks;
     }
 
-    /** Returns why the check failed; empty if it passed. */
-    Optional<String> run(ChannelStep.CompareWithSource step) throws ServerException {
+    void run(ChannelStep.CompareWithSource step) throws ServerException, StepFailure {
         Deadline deadline = tasks.deadline(step.progressTimeout());
         Optional<GtidSet> sourceExecuted = source.readStatus().executed();
         // Read after the GTID set, so that every transaction in that set lies before these coordinates.
@@ -46,30 +45,36 @@ final class AttachedReplicaCheck {
             ReplicationStatus status = replica.readStatus();
             Optional<ReplicationChannel> currentChannel = status.channel(step.channel());
             if (sourceExecuted.isEmpty() || status.executed().isEmpty() || currentChannel.isEmpty()) {
-                return Optional.of("its GTIDs cannot be compared with those of " + source.key()
+                throw new StepFailure("its GTIDs cannot be compared with those of " + source.key()
                         + ": a GTID set or its replication channel is missing");
             }
             ReplicationChannel channel = currentChannel.get();
             GtidSet replicaExecuted = status.executed().get();
             GtidSet missing = MissingTransactions.of(replicaExecuted, sourceExecuted.get(), channel);
             if (missing.isEmpty()) {
-                return checkForHiddenGap(sourceExecuted.get());
+                requireNoHiddenGap(sourceExecuted.get());
+                return;
             }
             // If the replica has reached logEnd, it has skipped whatever is missing. Coordinates and GTIDs are not
             // read atomically, so this uses the coordinates of the previous iteration.
             GtidSet skipped =
                     wasAtLogEnd ? missing : MissingTransactions.beforeReplicaPosition(replicaExecuted, missing);
-            if (!skipped.isEmpty()) {
-                return Optional.of(describeSkipped(skipped));
-            }
-            Optional<String> threadError = StepCalls.threadError(channel);
-            if (threadError.isPresent() || !channel.configuredDelay().isZero()) {
-                return threadError;
+            requireNoneSkipped(skipped);
+            StepCalls.requireNoThreadError(channel);
+            if (!channel.configuredDelay().isZero()) {
+                return;
             }
             initialExecuted = initialExecuted.or(status::executed);
             if (deadline.isExpired()) {
-                boolean hasProgressed = !initialExecuted.get().equals(replicaExecuted);
-                return checkForHiddenGap(sourceExecuted.get()).or(() -> resultAtTimeout(hasProgressed, missing, step));
+                requireNoHiddenGap(sourceExecuted.get());
+                if (initialExecuted.get().equals(replicaExecuted)) {
+                    throw new StepFailure("it has applied nothing for "
+                            + step.progressTimeout().toSeconds() + " s and lacks " + missing.toLine()
+                            + "; replication was left running: check its applier and the binary logs of "
+                            + source.key());
+                }
+                LOG.info("{} is still catching up with {}; it lacks {}", replica.key(), source.key(), missing.toLine());
+                return;
             }
             BinlogCoordinates appliedCoordinates = channel.executedCoordinates();
             wasAtLogEnd = !appliedCoordinates.isEmpty()
@@ -80,31 +85,19 @@ final class AttachedReplicaCheck {
     }
 
     /**
-     * Reports transactions that a MariaDB replica lacks although its GTID position is past them. Such a gap shows only
+     * Finds transactions that a MariaDB replica lacks although its GTID position is past them. Such a gap shows only
      * in {@code gtid_binlog_state}. Only a full probe reports that variable separately from the GTID position.
      */
-    private Optional<String> checkForHiddenGap(GtidSet sourceExecuted) throws ServerException {
-        return sourceExecuted instanceof MariaDbGtidSet
-                ? Optional.of(MissingTransactions.skipped(replica.probe(), sourceExecuted))
-                        .filter(gap -> !gap.isEmpty())
-                        .map(this::describeSkipped)
-                : Optional.empty();
-    }
-
-    private String describeSkipped(GtidSet skipped) {
-        return "it has skipped transactions of " + source.key() + ": " + skipped.toLine()
-                + "; check its server_id and IGNORE_SERVER_IDS, and restore it from a new backup";
-    }
-
-    private Optional<String> resultAtTimeout(
-            boolean hasProgressed, GtidSet missing, ChannelStep.CompareWithSource step) {
-        if (hasProgressed) {
-            LOG.info("{} is still catching up with {}; it lacks {}", replica.key(), source.key(), missing.toLine());
-            return Optional.empty();
+    private void requireNoHiddenGap(GtidSet sourceExecuted) throws ServerException, StepFailure {
+        if (sourceExecuted instanceof MariaDbGtidSet) {
+            requireNoneSkipped(MissingTransactions.skipped(replica.probe(), sourceExecuted));
         }
-        return Optional.of(
-                "it has applied nothing for " + step.progressTimeout().toSeconds() + " s and lacks "
-                        + missing.toLine() + "; replication was left running: check its applier and the binary logs of "
-                        + source.key());
+    }
+
+    private void requireNoneSkipped(GtidSet skipped) throws StepFailure {
+        if (!skipped.isEmpty()) {
+            throw new StepFailure("it has skipped transactions of " + source.key() + ": " + skipped.toLine()
+                    + "; check its server_id and IGNORE_SERVER_IDS, and restore it from a new backup");
+        }
     }
 }

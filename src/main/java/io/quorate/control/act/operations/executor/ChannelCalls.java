@@ -11,52 +11,48 @@ import io.quorate.model.ReplicationChannel;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Runs the channel steps that depend on the server's current state. Each method returns the reason for a failure, or
- * empty on success.
- */
+/** Runs the channel steps that depend on the server's current state. */
 final class ChannelCalls {
 
     private ChannelCalls() {}
 
-    static Optional<String> skipTransaction(ServerWriter connection, ChannelStep.SkipTransaction step)
-            throws ServerException {
+    static void skipTransaction(ServerWriter connection, ChannelStep.SkipTransaction step)
+            throws ServerException, StepFailure {
         Optional<FailingTransaction> transaction = connection.history().failingTransaction(step.channel());
-        return transaction.isEmpty() ? Optional.empty() : skip(connection, step, transaction.get());
+        if (transaction.isPresent()) {
+            skip(connection, step, transaction.get());
+        }
     }
 
-    private static Optional<String> skip(
-            ServerWriter connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
-            throws ServerException {
+    private static void skip(ServerWriter connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
+            throws ServerException, StepFailure {
         if (transaction.errorNumber() != step.errorNumber()) {
-            return Optional.of("replication now fails with a different error, " + transaction.errorNumber() + ": "
+            throw new StepFailure("replication now fails with a different error, " + transaction.errorNumber() + ": "
                     + transaction.message());
         }
         if (transaction.gtid().isPresent()) {
             connection.history().injectEmpty(transaction.gtid().get());
-            return Optional.empty();
+            return;
         }
         if (step.requiresGtid()) {
-            return Optional.of("the server does not report the GTID of the failing transaction, which is needed to"
+            throw new StepFailure("the server does not report the GTID of the failing transaction, which is needed to"
                     + " skip it with GTID_MODE = ON; check that performance_schema is on");
         }
         connection.history().skipNext(step.channel());
-        return Optional.empty();
     }
 
-    static Optional<String> renewAccount(ServerWriter connection, ChannelStep.RenewAccount step)
-            throws ServerException {
+    static void renewAccount(ServerWriter connection, ChannelStep.RenewAccount step)
+            throws ServerException, StepFailure {
         Optional<ReplicationCredentials> credentials =
                 connection.channelSettings().readCredentials(step.channel());
         if (credentials.isEmpty()) {
-            return Optional.of(
+            throw new StepFailure(
                     "the replication account cannot be read from the server; check ReplicationCredentialsQuery");
         }
         if (step.disablesTls()) {
             connection.channelSettings().copyOptions(step.channel(), Map.of(ChannelOption.SSL, "0"));
         }
         connection.channelSettings().setCredentials(step.channel(), credentials.get());
-        return Optional.empty();
     }
 
     static void replaceChannels(ServerWriter connection, ChannelStep.ReplaceChannels step) throws ServerException {

@@ -7,10 +7,10 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.plan.Checked;
-import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerGrant;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -36,19 +36,19 @@ final class CloneRunner {
     private final Cloning.Writer cloning;
     private final Tasks tasks;
     private final Duration restartTimeout;
-    private final Supplier<Optional<String>> guard;
+    private final Supplier<Verdict> guard;
 
     /**
      * @param fence sets the server read-only, also if a recovery has begun meanwhile
      * @param restartTimeout how long the server may be unreachable
-     * @param guard returns why this node may no longer change the server, which another leader may have promoted since
+     * @param guard whether this node may still change the server, which another leader may have promoted since
      */
     CloneRunner(
             ServerWriter connection,
             ServerWriter fence,
             Tasks tasks,
             Duration restartTimeout,
-            Supplier<Optional<String>> guard) {
+            Supplier<Verdict> guard) {
         this.guard = guard;
         this.fence = fence;
         this.connection = connection;
@@ -57,13 +57,11 @@ final class CloneRunner {
         this.restartTimeout = restartTimeout;
     }
 
-    /** Prepares the server as a clone donor. Returns the error and its remedy on failure; empty on success. */
-    static Optional<String> prepareDonor(Cloning.Writer cloning) {
+    static void prepareDonor(Cloning.Writer cloning) throws StepFailure {
         try {
             cloning.prepareDonor();
-            return Optional.empty();
         } catch (ServerException e) {
-            return Optional.of(messageWithRemedy(e));
+            throw new StepFailure(messageWithRemedy(e));
         }
     }
 
@@ -79,24 +77,20 @@ final class CloneRunner {
     }
 
     /**
-     * Returns what went wrong; empty if the clone is complete and the server is read-only.
+     * Returns when the clone is complete and the server is read-only.
      *
      * @param gate admits the erasure, and returns the server as it has just been seen
      */
-    Optional<String> cloneFrom(InstanceKey donor, Duration limit, Supplier<Checked<Instance>> gate)
-            throws ServerException {
+    void cloneFrom(InstanceKey donor, Duration limit, Supplier<Checked<Instance>> gate)
+            throws ServerException, StepFailure {
         Deadline deadline = tasks.deadline(limit);
         try {
             cloning.prepareRecipient();
         } catch (ServerException e) {
-            return Optional.of(messageWithRemedy(e));
+            throw new StepFailure(messageWithRemedy(e));
         }
         String previousBeginTime = cloning.status().map(CloneStatus::beginTime).orElse("");
-        Checked<Instance> admitted = gate.get();
-        Instance server = admitted.value().orElse(null);
-        if (server == null) {
-            return admitted.refusal().map(Refusal::message);
-        }
+        Instance server = StepFailure.require(gate.get());
         String startFailure = "the clone did not start";
         try {
             if (!cloning.cloneFrom(
@@ -111,10 +105,10 @@ final class CloneRunner {
         } catch (ServerException e) {
             startFailure = messageWithRemedy(e);
         }
-        return awaitCompletion(previousBeginTime, startFailure, deadline);
+        awaitCompletion(previousBeginTime, startFailure, deadline);
     }
 
-    private Optional<String> awaitCompletion(String previousBeginTime, String startFailure, Deadline deadline) {
+    private void awaitCompletion(String previousBeginTime, String startFailure, Deadline deadline) throws StepFailure {
         Deadline restartDeadline = tasks.deadline(restartTimeout);
         while (!deadline.isExpired()) {
             try {
@@ -123,33 +117,32 @@ final class CloneRunner {
                 if (cloneStatus
                         .filter(c -> c.state() == CloneStatus.State.RUNNING)
                         .isEmpty()) {
-                    Optional<String> rejection = guard.get();
-                    if (rejection.isPresent()) {
-                        return Optional.of(
-                                "the clone has ended, but the server was not set read-only: " + rejection.get());
-                    }
+                    StepFailure.require(guard.get()
+                            .withReason(
+                                    reason -> "the clone has ended, but the server was not set read-only: " + reason));
                     try (fence) {
                         fence.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
                     }
-                    return cloneStatus.isEmpty() ? Optional.of(startFailure) : failureOf(cloneStatus.get());
+                    requireDone(cloneStatus.orElseThrow(() -> new StepFailure(startFailure)));
+                    return;
                 }
                 restartDeadline = tasks.deadline(restartTimeout);
             } catch (ServerException e) {
                 if (restartDeadline.isExpired()) {
-                    return Optional.of(notRestartedMessage(e));
+                    throw new StepFailure(notRestartedMessage(e));
                 }
             }
             tasks.sleep(POLL_INTERVAL);
         }
-        return Optional.of("the clone is still running; Quorate attaches the server when it finishes");
+        throw new StepFailure("the clone is still running; Quorate attaches the server when it finishes");
     }
 
-    private Optional<String> failureOf(CloneStatus cloneStatus) {
-        return cloneStatus.state() == CloneStatus.State.DONE
-                ? Optional.empty()
-                : Optional.of(
-                        "the clone was interrupted" + (cloneStatus.error().isEmpty() ? "" : ": " + cloneStatus.error())
-                                + "; the server's data may be lost: repeat the clone");
+    private static void requireDone(CloneStatus cloneStatus) throws StepFailure {
+        if (cloneStatus.state() != CloneStatus.State.DONE) {
+            throw new StepFailure(
+                    "the clone was interrupted" + (cloneStatus.error().isEmpty() ? "" : ": " + cloneStatus.error())
+                            + "; the server's data may be lost: repeat the clone");
+        }
     }
 
     private String notRestartedMessage(ServerException lastError) {

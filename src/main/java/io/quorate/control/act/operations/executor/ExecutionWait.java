@@ -6,8 +6,8 @@ import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Waits until a replica has executed a GTID set or applied its relay logs. Fails early if replication breaks. */
@@ -23,28 +23,23 @@ final class ExecutionWait {
     private static final int MAX_DISCONNECTED_SLICES = 3;
 
     private final ServerGateway connection;
-    private final Supplier<Optional<String>> reasonToStop;
+    private final Supplier<Verdict> mayWait;
 
-    /** @param reasonToStop called after each slice of the wait; a non-empty result ends the wait with that reason */
-    ExecutionWait(ServerGateway connection, Supplier<Optional<String>> reasonToStop) {
+    /** @param mayWait asked after each slice of the wait */
+    ExecutionWait(ServerGateway connection, Supplier<Verdict> mayWait) {
         this.connection = connection;
-        this.reasonToStop = reasonToStop;
+        this.mayWait = mayWait;
     }
 
-    /** Waits until the relay logs are applied. Returns why they were not; empty on success. */
-    Optional<String> await(Step.AwaitRelayLogsApplied step) throws ServerException {
+    void await(Step.AwaitRelayLogsApplied step) throws ServerException, StepFailure {
         Duration remainingTime = step.timeout();
         while (!connection.awaitRelayLogsApplied(step.channel(), CallDeadline.shorter(remainingTime, SLICE))) {
             remainingTime = remainingTime.minus(SLICE);
             if (remainingTime.isNegative() || remainingTime.isZero() || !isApplying(step.channel())) {
-                return Optional.of("its relay logs are still not applied");
+                throw new StepFailure("its relay logs are still not applied");
             }
-            Optional<String> reason = reasonToStop.get();
-            if (reason.isPresent()) {
-                return reason;
-            }
+            StepFailure.require(mayWait.get());
         }
-        return Optional.empty();
     }
 
     private boolean isApplying(String channel) throws ServerException {
@@ -55,19 +50,15 @@ final class ExecutionWait {
                 .isPresent();
     }
 
-    /** Waits until the step's GTID set is executed. Returns why it was not; empty on success. */
-    Optional<String> await(Step.AwaitExecuted step, LoginRetry.Hook login) throws ServerException {
+    void await(Step.AwaitExecuted step, LoginRetry.Hook login) throws ServerException, StepFailure {
         Duration remainingTime = step.timeout();
         int disconnectedSlices = 0;
         while (!connection.awaitExecuted(step.set(), CallDeadline.shorter(remainingTime, SLICE))) {
             remainingTime = remainingTime.minus(SLICE);
             if (remainingTime.isNegative() || remainingTime.isZero()) {
-                return Optional.of("it has not executed the transactions yet");
+                throw new StepFailure("it has not executed the transactions yet");
             }
-            Optional<String> reason = reasonToStop.get();
-            if (reason.isPresent()) {
-                return reason;
-            }
+            StepFailure.require(mayWait.get());
             ReplicationStatus status = connection.readStatus();
             if (login.retryIfDenied(status)) {
                 continue;
@@ -77,16 +68,15 @@ final class ExecutionWait {
             if (status.channels().size() == 1) {
                 ReplicationChannel channel = status.channels().get(0);
                 if (!channel.sqlThread().isRunning() && channel.sqlError().isPresent()) {
-                    return StepCalls.threadError(channel);
+                    StepCalls.requireNoThreadError(channel);
                 }
                 disconnectedSlices = isDisconnectedAndIdle(channel, status) ? disconnectedSlices + 1 : 0;
                 if (disconnectedSlices == MAX_DISCONNECTED_SLICES) {
-                    return Optional.of(
+                    throw new StepFailure(
                             "its I/O thread cannot read from " + channel.source() + ": " + channel.ioError());
                 }
             }
         }
-        return Optional.empty();
     }
 
     private static boolean isDisconnectedAndIdle(ReplicationChannel channel, ReplicationStatus status) {

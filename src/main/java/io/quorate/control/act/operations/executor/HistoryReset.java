@@ -54,33 +54,39 @@ final class HistoryReset {
      * @param gate admits the deletion of the binary logs, and returns the server as it has just been seen
      * @param beforeReset runs before each statement that empties {@code gtid_executed}
      */
-    Optional<String> remove(GtidSet errant, Supplier<Checked<Instance>> gate, Runnable beforeReset)
-            throws ServerException {
-        Optional<GtidSet> executed = status.read().executed();
-        if (executed.isEmpty()) {
-            return Optional.of("its gtid_executed is unknown");
-        }
-        GtidSet retainedGtids = executed.get().subtract(errant);
-        if (retainedGtids.equals(executed.get())) {
-            return Optional.empty();
+    void remove(GtidSet errant, Supplier<Checked<Instance>> gate, Runnable beforeReset)
+            throws ServerException, StepFailure {
+        GtidSet executed = readExecuted();
+        GtidSet retainedGtids = executed.subtract(errant);
+        if (retainedGtids.equals(executed)) {
+            return;
         }
         Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, retainedGtids);
-        return storeFailure
-                .map(reason -> "failed to store the GTID set to restore: " + reason)
-                .or(() -> reset(executed.get(), retainedGtids, gate, beforeReset))
-                .or(() -> restoreOrDescribeFailure(retainedGtids));
+        if (storeFailure.isPresent()) {
+            throw new StepFailure("failed to store the GTID set to restore: " + storeFailure.get());
+        }
+        reset(executed, retainedGtids, gate, beforeReset);
+        try {
+            restore(retainedGtids);
+        } catch (ServerException | StepFailure e) {
+            throw new StepFailure(e.getMessage() + "; " + manualRemedy(retainedGtids));
+        }
+    }
+
+    private GtidSet readExecuted() throws ServerException, StepFailure {
+        return status.read().executed().orElseThrow(() -> new StepFailure("its gtid_executed is unknown"));
     }
 
     /** Each attempt passes the gate. An attempt whose reply was lost has succeeded if no GTID is left. */
-    private Optional<String> reset(
-            GtidSet executed, GtidSet retainedGtids, Supplier<Checked<Instance>> gate, Runnable beforeReset) {
+    private void reset(GtidSet executed, GtidSet retainedGtids, Supplier<Checked<Instance>> gate, Runnable beforeReset)
+            throws StepFailure {
         String failure = "";
         for (int i = 0; i < ATTEMPTS; i++) {
             try {
                 if (i > 0) {
                     tasks.sleep(RETRY_DELAY);
                     if (status.read().executed().filter(GtidSet::isEmpty).isPresent()) {
-                        return Optional.empty();
+                        return;
                     }
                 }
                 Optional<Refusal> refusal = gate.get()
@@ -92,45 +98,33 @@ final class HistoryReset {
                     failure = refusal.get().message();
                     if (i == 0) {
                         stateStore.markGtidsRestored(key);
-                        return Optional.of(failure);
+                        throw new StepFailure(failure);
                     }
                     break;
                 }
                 beforeReset.run();
                 transactionHistory.reset();
-                return Optional.empty();
+                return;
             } catch (ServerException e) {
                 failure = String.valueOf(e.getMessage());
             }
         }
-        return Optional.of("its binary logs could not be reset: " + failure + "; if they were reset anyway, "
+        throw new StepFailure("its binary logs could not be reset: " + failure + "; if they were reset anyway, "
                 + manualRemedy(retainedGtids));
     }
 
-    private Optional<String> restoreOrDescribeFailure(GtidSet retainedGtids) {
-        try {
-            return restore(retainedGtids).map(reason -> reason + "; " + manualRemedy(retainedGtids));
-        } catch (ServerException e) {
-            return Optional.of(e.getMessage() + "; " + manualRemedy(retainedGtids));
-        }
-    }
-
     /** Sets {@code gtid_purged} on a server whose {@code gtid_executed} is empty. */
-    Optional<String> restore(GtidSet retainedGtids) throws ServerException {
-        GtidSet currentGtids = status.read().executed().orElse(retainedGtids);
+    void restore(GtidSet retainedGtids) throws ServerException, StepFailure {
+        GtidSet currentGtids = readExecuted();
         if (!currentGtids.isEmpty()) {
-            return Optional.of("its gtid_executed is not empty: " + currentGtids.toLine());
+            throw new StepFailure("its gtid_executed is not empty: " + currentGtids.toLine());
         }
-        Optional<String> failure = setPurged(retainedGtids);
-        if (failure.isPresent()) {
-            return failure;
+        setPurged(retainedGtids);
+        GtidSet result = readExecuted();
+        if (!result.contains(retainedGtids)) {
+            throw new StepFailure("its gtid_executed is " + result.toLine() + " instead of " + retainedGtids.toLine());
         }
-        GtidSet result = status.read().executed().orElse(currentGtids);
-        if (result.contains(retainedGtids)) {
-            stateStore.markGtidsRestored(key);
-            return Optional.empty();
-        }
-        return Optional.of("its gtid_executed is " + result.toLine() + " instead of " + retainedGtids.toLine());
+        stateStore.markGtidsRestored(key);
     }
 
     private static String manualRemedy(GtidSet retainedGtids) {
@@ -138,22 +132,21 @@ final class HistoryReset {
                 + " gtid_purged = '" + retainedGtids.toLine() + "'";
     }
 
-    /** Tries again only while the server shows no GTID. Returns the last failure; empty if the caller can check the result. */
-    private Optional<String> setPurged(GtidSet gtids) {
-        Optional<String> failure = Optional.empty();
-        for (int i = 0; i < ATTEMPTS; i++) {
-            if (i > 0) {
-                tasks.sleep(RETRY_DELAY);
-            }
+    /** Tries again only while the server shows no GTID. The caller checks the result. */
+    private void setPurged(GtidSet gtids) throws StepFailure {
+        for (int attempt = 1; ; attempt++) {
             try {
-                if (i == 0 || status.read().executed().filter(GtidSet::isEmpty).isPresent()) {
+                if (attempt == 1
+                        || status.read().executed().filter(GtidSet::isEmpty).isPresent()) {
                     transactionHistory.setPurged(gtids);
                 }
-                return Optional.empty();
+                return;
             } catch (ServerException e) {
-                failure = Optional.of(String.valueOf(e.getMessage()));
+                if (attempt == ATTEMPTS) {
+                    throw new StepFailure(String.valueOf(e.getMessage()));
+                }
             }
+            tasks.sleep(RETRY_DELAY);
         }
-        return failure;
     }
 }

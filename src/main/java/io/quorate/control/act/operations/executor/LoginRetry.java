@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -28,7 +29,7 @@ final class LoginRetry {
     private final ServerWriter connection;
     private final String channel;
     private final StepCalls.Call start;
-    private final Supplier<Optional<String>> guard;
+    private final Supplier<Verdict> guard;
 
     /** Null until the first denial. */
     private @Nullable Deque<ReplicationCredentials> untried;
@@ -40,9 +41,9 @@ final class LoginRetry {
 
     /**
      * @param start starts both threads in the way that the plan did
-     * @param guard returns why this node may no longer change the server
+     * @param guard whether this node may still change the server
      */
-    LoginRetry(ServerWriter connection, String channel, StepCalls.Call start, Supplier<Optional<String>> guard) {
+    LoginRetry(ServerWriter connection, String channel, StepCalls.Call start, Supplier<Verdict> guard) {
         this.connection = connection;
         this.channel = channel;
         this.start = start;
@@ -73,11 +74,14 @@ final class LoginRetry {
             giveUp();
             return false;
         }
-        Optional<String> obstacle = switchTo(next);
-        hasEnded = obstacle.isPresent();
-        isReplaced |= !hasEnded;
-        result = obstacle.map(reason -> "the configured account was not tried, because " + reason)
-                .orElse("after error 1045 it logs in with the configured account " + next.user());
+        try {
+            switchTo(next);
+            isReplaced = true;
+            result = "after error 1045 it logs in with the configured account " + next.user();
+        } catch (StepFailure obstacle) {
+            hasEnded = true;
+            result = "the configured account was not tried, because " + obstacle.reason();
+        }
         return !hasEnded;
     }
 
@@ -111,31 +115,35 @@ final class LoginRetry {
         }
         if (isReplaced && original.isPresent()) {
             // Another source may still accept the channel's own account.
-            switchTo(original.get())
-                    .ifPresent(reason -> result += "; its own account was not restored, because " + reason);
+            try {
+                switchTo(original.get());
+            } catch (StepFailure obstacle) {
+                result += "; its own account was not restored, because " + obstacle.reason();
+            }
         }
     }
 
-    /** Returns why the account was not changed, or the channel not started again. */
-    private Optional<String> switchTo(ReplicationCredentials account) throws ServerException {
-        Optional<String> obstacle = findRelayLogRisk().or(guard);
-        if (obstacle.isPresent()) {
-            return obstacle;
+    private void switchTo(ReplicationCredentials account) throws ServerException, StepFailure {
+        if (!keepsRelayLogs(connection.readStatus()) && !connection.awaitRelayLogsApplied(channel, APPLY_TIMEOUT)) {
+            throw new StepFailure(UNAPPLIED);
         }
-        obstacle = stopAndChange(account);
-        return obstacle.isPresent() ? obstacle : start.run();
+        StepFailure.require(guard.get());
+        stopAndChange(account);
+        start.run();
     }
 
     /** The SQL thread is stopped only once it has applied everything, so this start discards nothing. */
     private void restartAfterRejection(ServerException rejection) {
         try {
-            start.run().ifPresent(reason -> result = "it was not started again, because " + reason);
+            start.run();
+        } catch (StepFailure obstacle) {
+            result = "it was not started again, because " + obstacle.reason();
         } catch (ServerException e) {
             rejection.addSuppressed(e);
         }
     }
 
-    private Optional<String> stopAndChange(ReplicationCredentials account) throws ServerException {
+    private void stopAndChange(ReplicationCredentials account) throws ServerException, StepFailure {
         connection.stopReplication(channel, ReplicationThreads.IO);
         if (!keepsRelayLogs(connection.readStatus())) {
             // A login may have succeeded just before the stop. Only now is it certain what the relay logs hold.
@@ -143,7 +151,7 @@ final class LoginRetry {
                 if (isApplying(connection.readStatus())) {
                     connection.startReplication(channel, ReplicationThreads.IO);
                 }
-                return Optional.of(UNAPPLIED);
+                throw new StepFailure(UNAPPLIED);
             }
             connection.stopReplication(channel, ReplicationThreads.SQL);
         }
@@ -155,13 +163,6 @@ final class LoginRetry {
             }
             throw e;
         }
-        return Optional.empty();
-    }
-
-    private Optional<String> findRelayLogRisk() throws ServerException {
-        return keepsRelayLogs(connection.readStatus()) || connection.awaitRelayLogsApplied(channel, APPLY_TIMEOUT)
-                ? Optional.empty()
-                : Optional.of(UNAPPLIED);
     }
 
     /** MySQL changes the account while the SQL thread runs. With both threads stopped, any server discards its relay logs. */

@@ -13,9 +13,9 @@ final class MariaDbSlavePos {
 
     private MariaDbSlavePos() {}
 
-    static Optional<String> setFromCoordinates(
+    static void setFromCoordinates(
             ServerWriter connection, ServerConnections connections, BinlogStep.SetSlavePosFromCoordinates step)
-            throws ServerException {
+            throws ServerException, StepFailure {
         Optional<BinlogCoordinates> appliedCoordinates = connection
                 .readStatus()
                 .channel(step.channel())
@@ -23,15 +23,14 @@ final class MariaDbSlavePos {
                 .filter(coordinates -> !coordinates.isEmpty());
         if (appliedCoordinates.isEmpty()) {
             // The channel has never had coordinates, so the existing gtid_slave_pos is the only known position.
-            return Optional.empty();
+            return;
         }
         Optional<MariaDbGtidSet> position =
                 connections.to(step.source()).history().positionAt(appliedCoordinates.get());
         if (position.isEmpty()) {
-            return Optional.of(step.source() + " has no binary log event at " + appliedCoordinates.get()
+            throw new StepFailure(step.source() + " has no binary log event at " + appliedCoordinates.get()
                     + ", so the GTID position is unknown; let the replica apply its relay logs, then retry");
         }
         connection.history().setReplicaPosition(position.get());
-        return Optional.empty();
     }
 }

@@ -13,40 +13,45 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs a {@link PasswordStep}. Each method returns the reason for a failure, or empty on success. */
+/** Runs a {@link PasswordStep}. */
 record PasswordCalls(ServerWriter replica, ServerConnections connections, StepStateStore stateStore) {
 
-    Optional<String> run(PasswordStep step) throws ServerException {
+    void run(PasswordStep step) throws ServerException, StepFailure {
         if (step instanceof PasswordStep.End) {
             stateStore.markReconnected(step.key());
-            return Optional.empty();
+            return;
         }
         Optional<ReplicationCredentials> account = replica.configuredReplicationAccount();
         if (account.isEmpty()) {
-            return Optional.of("no replication account is configured; set ReplicationUser and ReplicationPassword");
+            throw new StepFailure("no replication account is configured; set ReplicationUser and ReplicationPassword");
         }
-        return step instanceof PasswordStep.Begin begin
-                ? begin(begin, account.get())
-                : store((PasswordStep.Store) step, account.get());
+        if (step instanceof PasswordStep.Begin begin) {
+            begin(begin, account.get());
+        } else {
+            store((PasswordStep.Store) step, account.get());
+        }
     }
 
-    private Optional<String> begin(PasswordStep.Begin step, ReplicationCredentials account) throws ServerException {
+    private void begin(PasswordStep.Begin step, ReplicationCredentials account) throws ServerException, StepFailure {
         String user = replica.readStatus()
                 .channel(step.channel())
                 .map(ReplicationChannel::user)
                 .orElse("");
         if (!user.equals(account.user())) {
-            return Optional.of("its channel uses the account '" + user + "', but the configured account is '"
+            throw new StepFailure("its channel uses the account '" + user + "', but the configured account is '"
                     + account.user() + "'");
         }
         if (connections.to(step.source()).refuses(account)) {
-            return Optional.of(step.source()
+            throw new StepFailure(step.source()
                     + " would refuse the configured password; correct ReplicationPassword, and reload the nodes");
         }
-        return stateStore.storeReconnect(step.key(), step.source(), replica.netTimeout());
+        Optional<String> failure = stateStore.storeReconnect(step.key(), step.source(), replica.netTimeout());
+        if (failure.isPresent()) {
+            throw new StepFailure(failure.get());
+        }
     }
 
-    private Optional<String> store(PasswordStep.Store step, ReplicationCredentials account) throws ServerException {
+    private void store(PasswordStep.Store step, ReplicationCredentials account) throws ServerException, StepFailure {
         String name = step.channel();
         ChannelSettings.Writer settings = replica.channelSettings();
         Map<ChannelOption, String> options = settings.readOptions(name);
@@ -55,14 +60,14 @@ record PasswordCalls(ServerWriter replica, ServerConnections connections, StepSt
                 .filter(channel -> channel.ioThread() == ThreadState.STOPPED
                         && channel.sqlThread().isRunning())
                 .isEmpty()) {
-            return Optional.of("another session has started or stopped a replication thread");
+            throw new StepFailure("another session has started or stopped a replication thread");
         }
         if (!step.restartsSqlThread()) {
             settings.setCredentials(name, account);
-            return Optional.empty();
+            return;
         }
         if (!replica.awaitRelayLogsApplied(name, Duration.ZERO)) {
-            return Optional.of("its relay logs are not applied, and the change would discard them");
+            throw new StepFailure("its relay logs are not applied, and the change would discard them");
         }
         // One step, so that no recovery can end the operation while both threads are stopped.
         try {
@@ -76,6 +81,5 @@ record PasswordCalls(ServerWriter replica, ServerConnections connections, StepSt
         } finally {
             replica.startReplication(name, ReplicationThreads.SQL);
         }
-        return Optional.empty();
     }
 }

@@ -52,11 +52,7 @@ public final class PlanPreview {
         for (Step step : serverSteps.steps()) {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)
-                    .map(server -> step.accept(new StepSql(
-                            server.version(),
-                            GtidModes.channelsKeepingMode(
-                                    server.channels(), server.gtid().executed()),
-                            source -> registeredName(source, topology))))
+                    .map(server -> new DryRun(server, source -> registeredName(source, topology)).statementsOf(step))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
         }

@@ -42,32 +42,34 @@ final class ReplicationStartCheck {
         this.tasks = tasks;
     }
 
-    /** Returns why the replica is not replicating; empty if it is. */
-    Optional<String> await(Step.AwaitReplicating step, LoginRetry.Hook login) throws ServerException {
+    void await(Step.AwaitReplicating step, LoginRetry.Hook login) throws ServerException, StepFailure {
         Deadline deadline = tasks.deadline(step.timeout());
         int failedPings = 0;
         for (int polls = 1; ; polls++) {
             ReplicationStatus status = connection.readStatus();
             Optional<ReplicationChannel> channel = status.channel(step.channel());
             if (channel.filter(ReplicationStartCheck::isConnectedAndAccepted).isPresent()) {
-                return awaitFirstTransaction(step, status, channel.get());
+                awaitFirstTransaction(step, status, channel.get());
+                return;
             }
             if (login.retryIfDenied(status)) {
                 continue;
             }
-            Optional<String> threadError = channel.flatMap(StepCalls::threadError);
-            if (threadError.isPresent() || deadline.isExpired()) {
+            if (channel.isPresent()) {
+                StepCalls.requireNoThreadError(channel.get());
+            }
+            if (deadline.isExpired()) {
                 String ioError = channel.map(ReplicationChannel::ioError)
                         .filter(ReplicationError::isPresent)
                         .map(error -> ": I/O error " + error)
                         .orElse("");
-                return Optional.of(threadError.orElse("it does not replicate yet" + ioError));
+                throw new StepFailure("it does not replicate yet" + ioError);
             }
             if (channel.isPresent() && polls % POLLS_PER_PING == 0) {
                 InstanceKey source = channel.get().source();
                 failedPings = isReachable(source) ? 0 : failedPings + 1;
                 if (failedPings == MAX_FAILED_PINGS) {
-                    return Optional.of("it does not replicate yet, because " + source + " is unreachable");
+                    throw new StepFailure("it does not replicate yet, because " + source + " is unreachable");
                 }
             }
             tasks.sleep(StepCalls.POLL_INTERVAL);
@@ -96,28 +98,27 @@ final class ReplicationStartCheck {
     }
 
     /**
-     * Watches the replica for up to the settle time, until it has applied a transaction that it lacked. Returns the
-     * error if a thread stops meanwhile. A delayed replica is not watched, because it applies nothing until its delay
+     * Watches the replica for up to the settle time, until it has applied a transaction that it lacked. Fails
+     * if a thread stops meanwhile. A delayed replica is not watched, because it applies nothing until its delay
      * has passed.
      */
-    private Optional<String> awaitFirstTransaction(
+    private void awaitFirstTransaction(
             Step.AwaitReplicating step, ReplicationStatus initialStatus, ReplicationChannel channel)
-            throws ServerException {
+            throws ServerException, StepFailure {
         if (step.settleTime().isZero() || !channel.configuredDelay().isZero()) {
-            return Optional.empty();
+            return;
         }
         Deadline deadline = tasks.deadline(step.settleTime());
         Optional<Predicate<ReplicationStatus>> progressCondition = progressCondition(initialStatus, channel);
         while (progressCondition.isPresent() && !deadline.isExpired()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
             ReplicationStatus currentStatus = connection.readStatus();
-            Optional<String> threadError = currentStatus.channel(step.channel()).flatMap(StepCalls::threadError);
-            if (threadError.isPresent()) {
-                return threadError;
+            Optional<ReplicationChannel> currentChannel = currentStatus.channel(step.channel());
+            if (currentChannel.isPresent()) {
+                StepCalls.requireNoThreadError(currentChannel.get());
             }
             progressCondition = progressCondition.filter(hasProgressed -> !hasProgressed.test(currentStatus));
         }
-        return Optional.empty();
     }
 
     /**

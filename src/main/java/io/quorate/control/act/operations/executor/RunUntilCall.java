@@ -10,6 +10,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,24 +22,22 @@ final class RunUntilCall {
 
     private final ServerWriter connection;
     private final Tasks tasks;
-    private final Supplier<Optional<String>> reasonToStop;
+    private final Supplier<Verdict> mayWait;
 
-    RunUntilCall(ServerWriter connection, Tasks tasks, Supplier<Optional<String>> reasonToStop) {
-        this.reasonToStop = reasonToStop;
+    RunUntilCall(ServerWriter connection, Tasks tasks, Supplier<Verdict> mayWait) {
+        this.mayWait = mayWait;
         this.connection = connection;
         this.tasks = tasks;
     }
 
     /**
-     * Returns why the replica did not reach the coordinates; empty if it did.
-     *
-     * <p>When it returns a reason, both replication threads have been stopped. However, if {@code reasonToStop} ends
+     * If the replica does not reach the coordinates, both replication threads have been stopped. However, if {@code mayWait} ends
      * the wait and the SQL thread has made no progress for {@code STALL_TIMEOUT}, only the I/O thread is stopped.
      */
-    Optional<String> run(Step.RunUntil step, BinlogCoordinates targetCoordinates, LoginRetry.Hook login)
-            throws ServerException {
+    void run(Step.RunUntil step, BinlogCoordinates targetCoordinates, LoginRetry.Hook login)
+            throws ServerException, StepFailure {
         if (hasReached(readExecutedCoordinates(step), targetCoordinates)) {
-            return Optional.empty();
+            return;
         }
         Deadline deadline = tasks.deadline(step.timeout());
         connection.startUntil(step.channel(), targetCoordinates);
@@ -52,33 +51,34 @@ final class RunUntilCall {
                 stallDeadline = tasks.deadline(STALL_TIMEOUT);
             }
             if (hasReached(channel.map(ReplicationChannel::executedCoordinates), targetCoordinates)) {
-                return Optional.empty();
+                return;
             }
             if (login.retryIfDenied(status)) {
                 continue;
             }
-            Optional<String> failureReason = channel.isEmpty()
-                    ? Optional.of("it no longer has a source")
-                    : channel.flatMap(StepCalls::threadError)
-                            .or(() -> sqlThreadStopReason(channel.get()))
-                            .or(reasonToStop);
-            if (failureReason.isPresent() || deadline.isExpired()) {
+            try {
+                requireRunning(channel.orElseThrow(() -> new StepFailure("it no longer has a source")));
+                if (deadline.isExpired()) {
+                    throw new StepFailure("it has reached " + channel.get().executedCoordinates() + " instead of "
+                            + targetCoordinates);
+                }
+            } catch (StepFailure failure) {
                 // STOP REPLICA would block on a stuck SQL thread and delay the failover, so only the I/O thread is
                 // stopped then.
-                boolean isStuck = reasonToStop.get().isPresent() && stallDeadline.isExpired();
+                boolean isStuck = !mayWait.get().isAllowed() && stallDeadline.isExpired();
                 connection.stopReplication(step.channel(), isStuck ? ReplicationThreads.IO : ReplicationThreads.BOTH);
-                return Optional.of(failureReason.orElse("it has reached "
-                        + channel.map(c -> c.executedCoordinates().toString()).orElse("no position") + " instead of "
-                        + targetCoordinates));
+                throw failure;
             }
             tasks.sleep(StepCalls.POLL_INTERVAL);
         }
     }
 
-    private static Optional<String> sqlThreadStopReason(ReplicationChannel channel) {
-        return channel.sqlThread() == ThreadState.STOPPED
-                ? Optional.of("its SQL thread has stopped at " + channel.executedCoordinates())
-                : Optional.empty();
+    private void requireRunning(ReplicationChannel channel) throws StepFailure {
+        StepCalls.requireNoThreadError(channel);
+        if (channel.sqlThread() == ThreadState.STOPPED) {
+            throw new StepFailure("its SQL thread has stopped at " + channel.executedCoordinates());
+        }
+        StepFailure.require(mayWait.get());
     }
 
     private Optional<BinlogCoordinates> readExecutedCoordinates(Step.RunUntil step) throws ServerException {

@@ -143,19 +143,20 @@ final class ServerStepsRun {
     }
 
     private StepOutcome call(Step step, ServerWriter connection) {
-        try (StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout())) {
+        StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout());
+        StepCalls calls = new StepCalls(
+                connection,
+                context.connections().withListener(watchdogs::watch),
+                context,
+                () -> isRollbackForbidden = true);
+        try (watchdogs) {
             watchdogs.watch(step.key(), connection);
-            StepCalls calls = new StepCalls(
-                    connection,
-                    context.connections().withListener(watchdogs::watch),
-                    context,
-                    this::rejectionReason,
-                    () -> isRollbackForbidden = true);
-            return runOrRepeat(step, calls, connection)
-                    .<StepOutcome>map(reason -> calls.wasRejectedByGuard()
-                            ? new StepOutcome.RejectedByGuard(reason)
-                            : new StepOutcome.Failed(reason, /* isEffectUnknown= */ false))
-                    .orElseGet(() -> new StepOutcome.Succeeded(calls.note()));
+            runOrRepeat(step, calls, connection);
+            return new StepOutcome.Succeeded(calls.note());
+        } catch (StepFailure failure) {
+            return calls.wasRejectedByGuard()
+                    ? new StepOutcome.RejectedByGuard(failure.reason())
+                    : new StepOutcome.Failed(failure.reason(), /* isEffectUnknown= */ false);
         } catch (ServerException e) {
             Optional<String> rejection = e.isNotAdmitted() ? context.guard().rejectionReason() : Optional.empty();
             if (rejection.isPresent()) {
@@ -169,39 +170,43 @@ final class ServerStepsRun {
     }
 
     /** Repeats a step whose statement was lost or not sent, once the earlier attempt can no longer take effect. */
-    private Optional<String> runOrRepeat(Step step, StepCalls calls, ServerWriter connection) throws ServerException {
+    private void runOrRepeat(Step step, StepCalls calls, ServerWriter connection) throws ServerException, StepFailure {
+        // Reported in place of any later failure, which would hide that this call may have taken effect.
         ServerException lostCall = null;
         Deadline stepTime = tasks.deadline(step.timeout());
         for (int attempt = 1; ; attempt++) {
             int earlierLosses = context.writers().lostCallCount(step.key());
             try {
-                Optional<String> failure = step.accept(calls).run();
-                if (failure.isPresent() && lostCall != null && step.changesServer()) {
-                    break;
+                calls.run(step);
+                return;
+            } catch (StepFailure failure) {
+                if (lostCall != null && step.changesServer()) {
+                    throw lostCall;
                 }
                 boolean hasLostReading = context.writers().lostCallCount(step.key()) > earlierLosses;
-                if (failure.isEmpty() || !hasLostReading || attempt == MAX_ATTEMPTS || !mayRepeat(step, connection)) {
-                    return failure;
+                if (hasLostReading && mayRepeat(step, attempt, connection)) {
+                    continue;
                 }
+                throw failure;
             } catch (ServerException e) {
                 boolean isLost = context.writers().lostCallCount(step.key()) > earlierLosses;
                 if ((isLost || e.isChangeUnconfirmed())
                         && StepEffects.isConfirmed(step, connection, stepTime::elapsed)) {
-                    return Optional.empty();
+                    return;
                 }
                 lostCall = isLost ? e : lostCall;
-                if (attempt == MAX_ATTEMPTS || !(isLost || e.isNotAdmitted()) || !mayRepeat(step, connection)) {
-                    // A later error must not hide that the lost call may have taken effect.
-                    throw Objects.requireNonNullElse(lostCall, e);
+                if ((isLost || e.isNotAdmitted()) && mayRepeat(step, attempt, connection)) {
+                    continue;
                 }
+                throw Objects.requireNonNullElse(lostCall, e);
             }
         }
-        throw Objects.requireNonNull(lostCall);
     }
 
-    private boolean mayRepeat(Step step, ServerWriter connection) {
+    private boolean mayRepeat(Step step, int attempt, ServerWriter connection) {
         try {
-            return StepEffects.isRepeatable(step)
+            return attempt < MAX_ATTEMPTS
+                    && StepEffects.isRepeatable(step)
                     && rejectionReason().isEmpty()
                     && connection.isSettled()
                     && !StepEffects.wouldNowDiscardRelayLogs(step, connection)

@@ -10,31 +10,23 @@ import io.quorate.control.act.operations.plan.ReturnToSource;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 import java.util.Set;
 
 /** The calls that change a channel's source. */
 record SourceChangeCalls(ServerWriter connection, StepResults results, StepStateStore stateStore) {
 
-    static Optional<String> unknownCoordinatesError(Position position) {
-        return Optional.of("unknown coordinates: " + position.describe());
-    }
-
-    StepCalls.Call changeSource(Step.ChangeSource step) {
-        return () -> {
-            boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
-            Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingGtidMode() : Set.of());
-            Optional<BinlogCoordinates> binlogCoordinates = step.position().flatMap(results::resolve);
-            if (step.position().isPresent() && binlogCoordinates.isEmpty()) {
-                return unknownCoordinatesError(step.position().get());
-            }
-            binlogCoordinates.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
-            connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
-            binlogCoordinates
-                    .filter(coordinates -> hasVerifiedCoordinates(step))
-                    .ifPresent(coordinates -> recordEquivalentCoordinates(step, coordinates));
-            return Optional.empty();
-        };
+    void changeSource(Step.ChangeSource step) throws ServerException, StepFailure {
+        Positioning positioning = positioning(step);
+        Optional<BinlogCoordinates> binlogCoordinates = step.position().isPresent()
+                ? Optional.of(results.require(step.position().get()))
+                : Optional.empty();
+        binlogCoordinates.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
+        connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
+        binlogCoordinates
+                .filter(coordinates -> hasVerifiedCoordinates(step))
+                .ifPresent(coordinates -> recordEquivalentCoordinates(step, coordinates));
     }
 
     private Set<String> channelsKeepingGtidMode() throws ServerException {
@@ -61,19 +53,14 @@ record SourceChangeCalls(ServerWriter connection, StepResults results, StepState
                         coordinates));
     }
 
-    /**
-     * @param channelsKeepingGtidMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from
-     *     {@link GtidModes#channelsKeepingMode}
-     */
-    static Positioning positioning(Step.ChangeSource step, Set<String> channelsKeepingGtidMode) {
-        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
-                && channelsKeepingGtidMode.contains(step.channel());
-        if (step.isHostAndPortOnly() || keepsMode) {
+    private Positioning positioning(Step.ChangeSource step) throws ServerException {
+        if (step.isHostAndPortOnly()) {
             return Positioning.UNCHANGED;
         }
         return switch (step.positioning()) {
             case ORACLE_GTID -> Positioning.ORACLE_GTID;
-            case MARIADB_GTID -> Positioning.MARIADB_GTID;
+            case MARIADB_GTID ->
+                channelsKeepingGtidMode().contains(step.channel()) ? Positioning.UNCHANGED : Positioning.MARIADB_GTID;
             case FILE_AND_POSITION -> Positioning.FILE_AND_POSITION;
         };
     }
@@ -82,51 +69,40 @@ record SourceChangeCalls(ServerWriter connection, StepResults results, StepState
      * Changing the source host resets the binlog coordinates, so for a channel without GTIDs the statement sets the
      * executed coordinates again.
      */
-    StepCalls.Call detach(Step.DetachSource step) {
-        return StepCalls.statement(() -> {
-            Optional<ReplicationChannel> nonGtidChannel =
-                    connection.readStatus().channel(step.channel()).filter(c -> !c.usesGtid());
-            connection.changeSource(
-                    step.channel(),
-                    new SourceChange(
-                            step.source().detached(),
-                            nonGtidChannel.isPresent() ? Positioning.FILE_AND_POSITION : Positioning.UNCHANGED,
-                            nonGtidChannel.map(ReplicationChannel::executedCoordinates)));
-        });
+    void detach(Step.DetachSource step) throws ServerException {
+        Optional<ReplicationChannel> nonGtidChannel =
+                connection.readStatus().channel(step.channel()).filter(c -> !c.usesGtid());
+        connection.changeSource(
+                step.channel(),
+                new SourceChange(
+                        step.source().detached(),
+                        nonGtidChannel.isPresent() ? Positioning.FILE_AND_POSITION : Positioning.UNCHANGED,
+                        nonGtidChannel.map(ReplicationChannel::executedCoordinates)));
     }
 
-    StepCalls.Call returnToSource(ReturnToSource step) {
-        return () -> {
-            Optional<ReplicationChannel> currentChannel =
-                    connection.readStatus().channel(step.channel());
-            if (currentChannel.filter(c -> c.source().equals(step.source())).isPresent()) {
-                return Optional.empty();
-            }
-            Optional<String> rejectionReason = currentChannel.flatMap(channel -> checkNothingApplied(step, channel));
-            if (rejectionReason.isPresent()) {
-                return rejectionReason;
-            }
-            Optional<BinlogCoordinates> binlogCoordinates = results.resolve(step.position());
-            if (binlogCoordinates.isEmpty()) {
-                return unknownCoordinatesError(step.position());
-            }
-            connection.changeSource(
-                    step.channel(), new SourceChange(step.source(), Positioning.FILE_AND_POSITION, binlogCoordinates));
-            return Optional.empty();
-        };
+    void returnToSource(ReturnToSource step) throws ServerException, StepFailure {
+        Optional<ReplicationChannel> channel = connection.readStatus().channel(step.channel());
+        if (channel.filter(c -> c.source().equals(step.source())).isPresent()) {
+            return;
+        }
+        StepFailure.require(hasAppliedNothing(step, channel));
+        connection.changeSource(
+                step.channel(),
+                new SourceChange(
+                        step.source(), Positioning.FILE_AND_POSITION, Optional.of(results.require(step.position()))));
     }
 
-    /**
-     * Returns an error if the replica has applied events from its new source. The replica must not be moved back then,
-     * because its former source would send those events again.
-     */
-    private Optional<String> checkNothingApplied(ReturnToSource step, ReplicationChannel currentChannel) {
-        return results.startCoordinatesOf(step.key())
-                .filter(startCoordinates -> !startCoordinates.equals(currentChannel.executedCoordinates()))
-                .map(startCoordinates -> "it has since applied the binary log of " + currentChannel.source() + " from "
-                        + startCoordinates + " to "
-                        + currentChannel.executedCoordinates() + ", and would apply those changes a second time from "
-                        + step.source()
-                        + ", so it is not moved back");
+    /** The former source would send again the events that the replica has applied from its new source. */
+    private Verdict hasAppliedNothing(ReturnToSource step, Optional<ReplicationChannel> current) {
+        Optional<BinlogCoordinates> start = results.startCoordinatesOf(step.key());
+        if (current.isEmpty() || start.isEmpty()) {
+            return Verdict.allowed();
+        }
+        ReplicationChannel channel = current.get();
+        return start.get().equals(channel.executedCoordinates())
+                ? Verdict.allowed()
+                : Verdict.refused("it has since applied the binary log of " + channel.source() + " from " + start.get()
+                        + " to " + channel.executedCoordinates() + ", and would apply those changes a second time from "
+                        + step.source() + ", so it is not moved back");
     }
 }

@@ -22,18 +22,19 @@ import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.pseudogtid.Correlation;
+import io.quorate.control.act.operations.pseudogtid.CorrelationException;
 import io.quorate.control.act.operations.pseudogtid.LogServer;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/** Turns each {@link Step} into a blocking call to its server. */
-final class StepCalls implements Step.Visitor<StepCalls.Call> {
+/** Runs each {@link Step} as blocking calls to its server. A {@link DryRun} records the same calls. */
+final class StepCalls {
 
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -43,18 +44,12 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private final Tasks tasks;
     private final StepResults results;
     private final StepStateStore stateStore;
-    private final Eraser eraser;
-    private final Supplier<Optional<String>> guard;
-    private final Supplier<Optional<String>> reasonToStopWaiting;
-    private final Supplier<Optional<String>> reasonNotToSetReadOnly;
     private final Runnable forbidRollback;
     private boolean wasRejectedByGuard;
     private String note = "";
 
     /**
      * @param connection the connection to the server of the step
-     * @param guard returns why this node may no longer change the server; a step that has to wait before making its
-     *     change calls the guard again after the wait
      * @param forbidRollback called before the server loses its GTID history. If a rollback then started replication,
      *     the server would apply all transactions a second time.
      */
@@ -62,19 +57,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             ServerWriter connection,
             ServerConnections connections,
             ServerStepsRun.Context context,
-            Supplier<Optional<String>> guard,
             Runnable forbidRollback) {
-        this.guard = guard;
         this.forbidRollback = forbidRollback;
-        this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
-        this.reasonNotToSetReadOnly = context.guard()::reasonNotToSetReadOnly;
         this.connections = connections;
         this.context = context;
         this.connection = connection;
         this.tasks = context.tasks();
         this.results = context.results();
         this.stateStore = context.stateStore();
-        this.eraser = context.eraser();
     }
 
     /** What the call did beyond its step's description; usually empty. */
@@ -87,87 +77,190 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return wasRejectedByGuard;
     }
 
-    /**
-     * Runs a step. Returns the reason for a failure, or empty on success; throws if the server or the connection fails.
-     */
     interface Call {
-        Optional<String> run() throws ServerException;
+        void run() throws ServerException, StepFailure;
     }
 
-    interface Statement {
-        void run() throws ServerException;
+    void run(Step step) throws ServerException, StepFailure {
+        switch (step) {
+            case Step.StopReplication stop -> connection.stopReplication(stop.channel(), threads(stop.threads()));
+            case Step.StartReplication start -> start(start);
+            case Step.AwaitRelayLogsApplied wait -> new ExecutionWait(connection, this::mayWait).await(wait);
+            case Step.AwaitExecuted wait -> awaitExecuted(wait);
+            case Step.AwaitReplicating wait -> awaitReplicating(wait);
+            case Step.AwaitSourceCatchUp wait -> awaitSourceCatchUp(wait);
+            case Step.ReadPositions _ -> results.recordStatus(step.key(), connection.readStatus());
+            case Step.ReadLogEnd _ ->
+                results.recordLogEnd(
+                        step.key(),
+                        connection.readBinlogEnd().orElseThrow(() -> new StepFailure("it has no binary log")));
+            case Step.RunUntil run -> runUntil(run);
+            case Step.ChangeSource change -> sourceChanges().changeSource(change);
+            case Step.DetachSource detach -> sourceChanges().detach(detach);
+            case ReturnToSource back -> sourceChanges().returnToSource(back);
+            case Step.CopyAccount copy -> copyAccount(copy);
+            case Step.ResetReplication reset -> connection.resetReplication(reset.channel());
+            case Step.SetReadOnly set -> setReadOnly(set);
+            case Step.SetSemiSync set
+            when set.side() == Step.SetSemiSync.Side.SOURCE -> connection.setSemiSyncSource(set.enabled());
+            case Step.SetSemiSync set -> connection.setSemiSyncReplica(set.enabled());
+            case Correlate correlate -> correlate(correlate);
+            case PasswordStep password -> new PasswordCalls(connection, connections, stateStore).run(password);
+            case RewindStep.UndoErrant _ ->
+                new RewindCalls(connection).undoErrant(context.eraser().rewind(), this::admitErasure);
+            case RewindStep.RestoreGtids restore -> new RewindCalls(connection).resume(restore.target());
+            case BinlogStep binlog -> changeBinlog(binlog);
+            case ChannelStep channel -> changeChannel(channel);
+            case ClientStep client -> changeClients(client);
+            case SettingStep setting -> changeSetting(setting);
+            case CloneStep copy -> copyData(copy);
+        }
     }
 
-    static Call statement(Statement statement) {
-        return () -> {
-            statement.run();
-            return Optional.empty();
-        };
+    private void changeBinlog(BinlogStep step) throws ServerException, StepFailure {
+        switch (step) {
+            case BinlogStep.InjectEmpty inject -> connection.history().injectEmpty(inject.gtid());
+            case BinlogStep.AdvanceSequence advance -> connection.history().advanceSequence(advance.domain());
+            case BinlogStep.RemoveErrantGtids remove ->
+                historyReset().remove(remove.errant(), this::admitErasure, forbidRollback);
+            case BinlogStep.SetPurged set -> historyReset().restore(set.gtids());
+            case BinlogStep.SetSlavePosFromBinlog _ -> connection.history().mergeBinlogPosition();
+            case BinlogStep.SetSlavePosFromCoordinates set ->
+                MariaDbSlavePos.setFromCoordinates(connection, connections, set);
+            case BinlogStep.FlushBinaryLogs flush -> {
+                for (int i = 0; i < flush.times(); i++) {
+                    connection.binaryLogs().flush();
+                }
+            }
+            case BinlogStep.PurgeBinaryLogs purge -> {
+                StepFailure.require(admitErasure());
+                BinlogPurge.run(connection.binaryLogs(), purge, tasks);
+            }
+        }
     }
 
-    @Override
-    public Call stop(Step.StopReplication step) {
-        return statement(() -> connection.stopReplication(step.channel(), threads(step.threads())));
+    private void changeChannel(ChannelStep step) throws ServerException, StepFailure {
+        switch (step) {
+            case ChannelStep.SetDelay set -> connection.channelSettings().setDelay(set.channel(), set.delay());
+            case ChannelStep.RenewAccount renew -> ChannelCalls.renewAccount(connection, renew);
+            case ChannelStep.ReplaceChannels replace -> ChannelCalls.replaceChannels(connection, replace);
+            case ChannelStep.CompareWithSource compare ->
+                new AttachedReplicaCheck(connection, connections.to(compare.source()), tasks).run(compare);
+            case ChannelStep.SkipTransaction skip -> {
+                Optional<String> failure = stateStore.storeSkippedError(skip.key(), skip.errorNumber());
+                if (failure.isPresent()) {
+                    throw new StepFailure(failure.get());
+                }
+                ChannelCalls.skipTransaction(connection, skip);
+            }
+            case ChannelStep.StartUntilGtids start -> {
+                if (connection
+                        .readStatus()
+                        .executed()
+                        .filter(start.executed()::contains)
+                        .isEmpty()) {
+                    throw new StepFailure("it has executed a transaction since it was checked");
+                }
+                connection.startUntilGtids(start.channel(), start.until());
+            }
+        }
     }
 
-    @Override
-    public Call start(Step.StartReplication step) {
-        return step.sourceMayHang()
-                ? () -> startWithLowTimeout(step)
-                : statement(() -> connection.startReplication(step.channel(), threads(step.threads())));
+    private void changeClients(ClientStep step) throws ServerException, StepFailure {
+        switch (step) {
+            case ClientStep.KillQuery kill -> connection.killQuery(kill.connectionId());
+            case ClientStep.DisconnectClients _ -> connection.clients().disconnect();
+            case ClientStep.ReleaseCommits _ ->
+                connection.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT);
+            case ClientStep.EndSemiSyncWait end -> {
+                if (!connection.clients().endSemiSyncWait(end.receivedGtids())) {
+                    throw new StepFailure("no commit waits, or a newer commit has not been received");
+                }
+            }
+            case ClientStep.DisconnectReplica disconnect -> {
+                if (!connection.clients().disconnectReplica(disconnect.replica())) {
+                    throw new StepFailure("no binlog dump thread has its UUID or address; kill its thread yourself");
+                }
+            }
+        }
+    }
+
+    private void changeSetting(SettingStep step) throws ServerException {
+        switch (step) {
+            case SettingStep.ConfigureSemiSync configure -> connection.configureSemiSync(configure.settings());
+            case SettingStep.SetEventsEnabled set when set.isEnabled() -> connection.enableEvents(set.events());
+            case SettingStep.SetEventsEnabled set -> connection.disableEvents(set.events());
+            case SettingStep.Restart restart -> connection.lifecycle().restartIfStartedAt(restart.startTime());
+            case SettingStep.SetSyncing set -> connection.setSyncing(set.syncing());
+            case SettingStep.SetOfflineMode set -> connection.clients().setOfflineMode(set.isEnabled());
+            case SettingStep.PrepareSemiSync prepare -> {
+                if (prepare.installsPlugins()) {
+                    connection.loadSemiSyncPlugins();
+                }
+                connection.limitSemiSyncStopWait();
+            }
+        }
+    }
+
+    private void copyData(CloneStep step) throws ServerException, StepFailure {
+        switch (step) {
+            case CloneStep.PrepareCloneDonor prepare ->
+                CloneRunner.prepareDonor(context.writers().to(prepare.donor()).cloning());
+            case CloneStep.RunCopyHooks _ -> context.eraser().runCopyHooks(StepFailure.require(admitErasure()));
+            case CloneStep.CloneInstance clone ->
+                new CloneRunner(
+                                connection,
+                                context.writers().openFence(step.key()),
+                                tasks,
+                                CloneRunner.RESTART_TIMEOUT,
+                                this::mayFenceAfterClone)
+                        .cloneFrom(clone.donor(), step.timeout(), this::admitErasure);
+        }
     }
 
     /**
-     * Starts replication with a lowered {@code replica_net_timeout}. The timeout is lowered even if the source responds
+     * For a source that may hang, lowers {@code replica_net_timeout}. The timeout is lowered even if the source responds
      * now, because the source can still hang before the replica's handshake. If the original value cannot be saved,
      * replication starts with the timeout unchanged.
      */
-    private Optional<String> startWithLowTimeout(Step.StartReplication step) throws ServerException {
-        long originalTimeout = connection.netTimeout();
-        boolean mayLowerTimeout = originalTimeout > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
-                && stateStore.storeNetTimeout(step.key(), originalTimeout);
-        Optional<String> rejectionReason = askGuardAgain();
-        if (rejectionReason.isPresent()) {
-            return rejectionReason;
+    private void start(Step.StartReplication step) throws ServerException, StepFailure {
+        if (step.sourceMayHang()) {
+            long originalTimeout = connection.netTimeout();
+            boolean mayLowerTimeout = originalTimeout > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
+                    && stateStore.storeNetTimeout(step.key(), originalTimeout);
+            StepFailure.require(askGuardAgain());
+            if (mayLowerTimeout) {
+                connection.startReplicationWithShortTimeout(step.channel());
+                stateStore.markNetTimeoutRestored(step.key());
+                return;
+            }
         }
-        if (mayLowerTimeout) {
-            connection.startReplicationWithShortTimeout(step.channel());
-            stateStore.markNetTimeoutRestored(step.key());
-        } else {
-            connection.startReplication(step.channel(), threads(step.threads()));
-        }
-        return Optional.empty();
+        connection.startReplication(step.channel(), threads(step.threads()));
     }
 
-    @Override
-    public Call awaitApplied(Step.AwaitRelayLogsApplied step) {
-        return () -> new ExecutionWait(connection, reasonToStopWaiting).await(step);
-    }
-
-    @Override
-    public Call awaitExecuted(Step.AwaitExecuted step) {
-        Wait wait = login -> new ExecutionWait(connection, reasonToStopWaiting).await(step, login);
-        Step previous = stepBefore(step).orElse(step);
-        if (previous instanceof ChannelStep.StartUntilGtids start) {
-            return withLoginRetry(start.channel(), startUntilGtids(start), wait);
+    private void awaitExecuted(Step.AwaitExecuted step) throws ServerException, StepFailure {
+        Wait wait = login -> new ExecutionWait(connection, this::mayWait).await(step, login);
+        switch (stepBefore(step).orElse(step)) {
+            case ChannelStep.StartUntilGtids start -> withLoginRetry(start.channel(), () -> run(start), wait);
+            case Step.StartReplication start
+            when start.threads() == Step.Threads.BOTH -> withLoginRetry(start.channel(), () -> start(start), wait);
+            // Any other wait may be for a replica whose I/O thread must stay stopped.
+            default -> wait.run(LoginRetry.Hook.NONE);
         }
-        // Any other wait may be for a replica whose I/O thread must stay stopped.
-        return previous instanceof Step.StartReplication start && start.threads() == Step.Threads.BOTH
-                ? withLoginRetry(start.channel(), start(start), wait)
-                : () -> wait.run(LoginRetry.Hook.NONE);
     }
 
     private interface Wait {
-        Optional<String> run(LoginRetry.Hook login) throws ServerException;
+        void run(LoginRetry.Hook login) throws ServerException, StepFailure;
     }
 
-    private Call withLoginRetry(String channel, Call start, Wait wait) {
-        return () -> {
-            LoginRetry retry = new LoginRetry(connection, channel, start, this::askGuardAgain);
-            Optional<String> failure = wait.run(retry::retryIfDenied);
-            note = retry.result();
-            return failure.map(reason -> note.isEmpty() ? reason : reason + "; " + note);
-        };
+    private void withLoginRetry(String channel, Call start, Wait wait) throws ServerException, StepFailure {
+        LoginRetry retry = new LoginRetry(connection, channel, start, this::askGuardAgain);
+        try {
+            wait.run(retry::retryIfDenied);
+        } catch (StepFailure failure) {
+            throw retry.result().isEmpty() ? failure : new StepFailure(failure.reason() + "; " + retry.result());
+        }
+        note = retry.result();
     }
 
     /** The step of the same server that the plan has just before this one. */
@@ -180,410 +273,147 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                 .findFirst();
     }
 
-    @Override
-    public Call awaitReplicating(Step.AwaitReplicating step) {
-        boolean sourceMayHang = stepBefore(step)
-                .filter(previous -> previous instanceof Step.StartReplication start && start.sourceMayHang())
-                .isPresent();
-        Call start = start(
-                sourceMayHang
-                        ? Step.StartReplication.withShortNetTimeout(step.key(), step.channel())
-                        : new Step.StartReplication(step.key(), step.channel(), Step.Threads.BOTH));
-        return withLoginRetry(
+    private void awaitReplicating(Step.AwaitReplicating step) throws ServerException, StepFailure {
+        boolean sourceMayHang =
+                stepBefore(step).orElse(step) instanceof Step.StartReplication start && start.sourceMayHang();
+        withLoginRetry(
                 step.channel(),
-                start,
+                () -> start(new Step.StartReplication(step.key(), step.channel(), Step.Threads.BOTH, sourceMayHang)),
                 login -> new ReplicationStartCheck(connections, connection, tasks).await(step, login));
     }
 
-    @Override
-    public Call awaitSourceCatchUp(Step.AwaitSourceCatchUp step) {
-        return () -> {
-            Optional<GtidSet> replicaExecuted = results.executed(step.key());
-            if (replicaExecuted.isEmpty()) {
-                return Optional.of("its executed GTID set is unknown");
+    private void awaitSourceCatchUp(Step.AwaitSourceCatchUp step) throws ServerException, StepFailure {
+        GtidSet replicaExecuted =
+                results.executed(step.key()).orElseThrow(() -> new StepFailure("its executed GTID set is unknown"));
+        boolean isMultiSource = Optional.ofNullable(results.statuses().get(step.key()))
+                .filter(status ->
+                        ClusterScope.channelsWithSource(status.channels()).size() > 1)
+                .isPresent();
+        Deadline deadline = tasks.deadline(step.timeout());
+        while (true) {
+            Optional<GtidSet> sourceExecuted =
+                    connections.to(step.source()).readStatus().executed();
+            GtidSet requiredGtids = sourceExecuted
+                    .filter(sourceGtids -> isMultiSource)
+                    .map(sourceGtids -> ClusterScope.restrictToCommonOrigins(replicaExecuted, sourceGtids))
+                    .orElse(replicaExecuted);
+            if (sourceExecuted
+                    .filter(sourceGtids -> sourceGtids.contains(requiredGtids))
+                    .isPresent()) {
+                return;
             }
-            boolean isMultiSource = Optional.ofNullable(results.statuses().get(step.key()))
-                    .filter(status ->
-                            ClusterScope.channelsWithSource(status.channels()).size() > 1)
-                    .isPresent();
-            Deadline deadline = tasks.deadline(step.timeout());
-            while (true) {
-                Optional<GtidSet> sourceExecuted =
-                        connections.to(step.source()).readStatus().executed();
-                GtidSet requiredGtids = sourceExecuted
-                        .filter(sourceGtids -> isMultiSource)
-                        .map(sourceGtids -> ClusterScope.restrictToCommonOrigins(replicaExecuted.get(), sourceGtids))
-                        .orElse(replicaExecuted.get());
-                if (sourceExecuted
-                        .filter(sourceGtids -> sourceGtids.contains(requiredGtids))
-                        .isPresent()) {
-                    return Optional.empty();
-                }
-                if (deadline.isExpired() || reasonToStopWaiting.get().isPresent()) {
-                    return Optional.of(step.source() + " lacks "
-                            + sourceExecuted
-                                    .map(requiredGtids::subtract)
-                                    .orElse(requiredGtids)
-                                    .toLine());
-                }
-                tasks.sleep(POLL_INTERVAL);
+            if (deadline.isExpired() || !mayWait().isAllowed()) {
+                throw new StepFailure(step.source() + " lacks "
+                        + sourceExecuted
+                                .map(requiredGtids::subtract)
+                                .orElse(requiredGtids)
+                                .toLine());
             }
-        };
-    }
-
-    /**
-     * Returns the error of a replication thread that has stopped with an error. An I/O thread that only lost its
-     * connection is not reported, because it may still reconnect.
-     */
-    static Optional<String> threadError(ReplicationChannel channel) {
-        if (!channel.sqlThread().isRunning() && channel.sqlError().isPresent()) {
-            return Optional.of("its SQL thread stopped with error " + channel.sqlError());
+            tasks.sleep(POLL_INTERVAL);
         }
-        boolean hasFatalIoError =
-                channel.ioError().isPresent() && !channel.ioError().isLostConnection();
-        return !channel.ioThread().isRunning() && hasFatalIoError
-                ? Optional.of("its I/O thread stopped with error " + channel.ioError())
-                : Optional.empty();
     }
 
-    @Override
-    public Call readPositions(Step.ReadPositions step) {
-        return statement(() -> results.recordStatus(step.key(), connection.readStatus()));
+    /** An I/O thread that only lost its connection passes, because it may still reconnect. */
+    static void requireNoThreadError(ReplicationChannel channel) throws StepFailure {
+        if (!channel.sqlThread().isRunning() && channel.sqlError().isPresent()) {
+            throw new StepFailure("its SQL thread stopped with error " + channel.sqlError());
+        }
+        if (!channel.ioThread().isRunning()
+                && channel.ioError().isPresent()
+                && !channel.ioError().isLostConnection()) {
+            throw new StepFailure("its I/O thread stopped with error " + channel.ioError());
+        }
     }
 
-    @Override
-    public Call readLogEnd(Step.ReadLogEnd step) {
-        return () -> {
-            Optional<BinlogCoordinates> end = connection.readBinlogEnd();
-            end.ifPresent(binlogCoordinates -> results.recordLogEnd(step.key(), binlogCoordinates));
-            return end.isPresent() ? Optional.empty() : Optional.of("it has no binary log");
-        };
-    }
-
-    @Override
-    public Call runUntil(Step.RunUntil step) {
-        return () -> {
-            Optional<BinlogCoordinates> until = results.resolve(step.until());
-            return until.isEmpty()
-                    ? SourceChangeCalls.unknownCoordinatesError(step.until())
-                    : withLoginRetry(
-                                    step.channel(),
-                                    statement(() -> connection.startUntil(step.channel(), until.get())),
-                                    login -> new RunUntilCall(connection, tasks, reasonToStopWaiting)
-                                            .run(step, until.get(), login))
-                            .run();
-        };
-    }
-
-    @Override
-    public Call changeSource(Step.ChangeSource step) {
-        return sourceChanges().changeSource(step);
-    }
-
-    @Override
-    public Call detach(Step.DetachSource step) {
-        return sourceChanges().detach(step);
-    }
-
-    @Override
-    public Call password(PasswordStep step) {
-        return () -> new PasswordCalls(connection, connections, stateStore).run(step);
-    }
-
-    @Override
-    public Call returnToSource(ReturnToSource step) {
-        return sourceChanges().returnToSource(step);
+    private void runUntil(Step.RunUntil step) throws ServerException, StepFailure {
+        BinlogCoordinates until = results.require(step.until());
+        withLoginRetry(
+                step.channel(),
+                () -> connection.startUntil(step.channel(), until),
+                login -> new RunUntilCall(connection, tasks, this::mayWait).run(step, until, login));
     }
 
     private SourceChangeCalls sourceChanges() {
         return new SourceChangeCalls(connection, results, stateStore);
     }
 
-    @Override
-    public Call copyAccount(Step.CopyAccount step) {
-        return () -> {
-            ServerConnections.Account account = connections.accountOf(step.accountSource(), step.accountChannel());
-            ChannelSettings.Writer channelSettings = connection.channelSettings();
-            if (step.copiesOptions()) {
-                channelSettings.copyOptions(step.channel(), account.options());
-            }
-            if (account.credentials().isPresent()) {
-                channelSettings.setCredentials(
-                        step.channel(), account.credentials().get());
-            }
-
-            return Optional.empty();
-        };
-    }
-
-    @Override
-    public Call reset(Step.ResetReplication step) {
-        return statement(() -> connection.resetReplication(step.channel()));
-    }
-
-    @Override
-    public Call setReadOnly(Step.SetReadOnly step) {
-        if (!step.readOnly()) {
-            return () -> context.gate().open(connection, step.timeout(), context, this::askGuardAgain);
+    private void copyAccount(Step.CopyAccount step) throws ServerException {
+        ServerConnections.Account account = connections.accountOf(step.accountSource(), step.accountChannel());
+        ChannelSettings.Writer channelSettings = connection.channelSettings();
+        if (step.copiesOptions()) {
+            channelSettings.copyOptions(step.channel(), account.options());
         }
-        return statement(() -> {
-            if (step.isForced()) {
-                ForcedReadOnly.set(
-                        connection,
-                        context.writers().openFence(step.key()),
-                        step.superReadOnly(),
-                        step.timeout(),
-                        context.writers().releasedCommits(),
-                        tasks);
-            } else {
-                connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());
-            }
-        });
+        if (account.credentials().isPresent()) {
+            channelSettings.setCredentials(step.channel(), account.credentials().get());
+        }
     }
 
-    @Override
-    public Call setSemiSync(Step.SetSemiSync step) {
-        return statement(() -> {
-            if (step.side() == Step.SetSemiSync.Side.SOURCE) {
-                connection.setSemiSyncSource(step.enabled());
-            } else {
-                connection.setSemiSyncReplica(step.enabled());
-            }
-        });
+    private void setReadOnly(Step.SetReadOnly step) throws ServerException, StepFailure {
+        if (!step.readOnly()) {
+            StepFailure.require(verdict(context.gate()
+                    .open(
+                            connection,
+                            step.timeout(),
+                            context,
+                            () -> askGuardAgain().objection())));
+        } else if (step.isForced()) {
+            ForcedReadOnly.set(
+                    connection,
+                    context.writers().openFence(step.key()),
+                    step.superReadOnly(),
+                    step.timeout(),
+                    context.writers().releasedCommits(),
+                    tasks);
+        } else {
+            connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());
+        }
     }
 
-    @Override
-    public Call correlate(Correlate step) {
-        return () -> new Correlation(
-                        step,
-                        LogServer.of(connection),
-                        LogServer.of(connections.to(step.target())),
-                        results.correlationCache(),
-                        tasks)
-                .run();
-    }
-
-    @Override
-    public Call setDelay(ChannelStep.SetDelay step) {
-        return statement(() -> connection.channelSettings().setDelay(step.channel(), step.delay()));
-    }
-
-    @Override
-    public Call skip(ChannelStep.SkipTransaction step) {
-        return () -> {
-            Optional<String> failure = stateStore.storeSkippedError(step.key(), step.errorNumber());
-            return failure.isPresent() ? failure : ChannelCalls.skipTransaction(connection, step);
-        };
-    }
-
-    @Override
-    public Call endSemiSyncWait(ClientStep.EndSemiSyncWait step) {
-        return () -> connection.clients().endSemiSyncWait(step.receivedGtids())
-                ? Optional.empty()
-                : Optional.of("no commit waits, or a newer commit has not been received");
-    }
-
-    @Override
-    public Call disconnectReplica(ClientStep.DisconnectReplica step) {
-        return () -> connection.clients().disconnectReplica(step.replica())
-                ? Optional.empty()
-                : Optional.of("no binlog dump thread has its UUID or address; kill its thread yourself");
-    }
-
-    @Override
-    public Call prepareSemiSync(SettingStep.PrepareSemiSync step) {
-        return statement(() -> {
-            if (step.installsPlugins()) {
-                connection.loadSemiSyncPlugins();
-            }
-            connection.limitSemiSyncStopWait();
-        });
-    }
-
-    @Override
-    public Call configureSemiSync(SettingStep.ConfigureSemiSync step) {
-        return statement(() -> connection.configureSemiSync(step.settings()));
-    }
-
-    @Override
-    public Call setEventsEnabled(SettingStep.SetEventsEnabled step) {
-        return statement(
-                step.isEnabled()
-                        ? () -> connection.enableEvents(step.events())
-                        : () -> connection.disableEvents(step.events()));
-    }
-
-    @Override
-    public Call injectEmpty(BinlogStep.InjectEmpty step) {
-        return statement(() -> connection.history().injectEmpty(step.gtid()));
-    }
-
-    @Override
-    public Call advanceSequence(BinlogStep.AdvanceSequence step) {
-        return statement(() -> connection.history().advanceSequence(step.domain()));
-    }
-
-    @Override
-    public Call removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
-        return () -> historyReset().remove(step.errant(), this::admitErasure, forbidRollback);
+    private void correlate(Correlate step) throws ServerException, StepFailure {
+        LogServer target = LogServer.of(connections.to(step.target()));
+        try {
+            new Correlation(step, LogServer.of(connection), target, results.correlationCache(), tasks).run();
+        } catch (CorrelationException e) {
+            throw new StepFailure(e.reason());
+        }
     }
 
     private HistoryReset historyReset() {
         return new HistoryReset(connection.key(), connection::readStatus, connection.history(), tasks, stateStore);
     }
 
-    @Override
-    public Call setPurged(BinlogStep.SetPurged step) {
-        return () -> historyReset().restore(step.gtids());
-    }
-
-    @Override
-    public Call flush(BinlogStep.FlushBinaryLogs step) {
-        return statement(() -> {
-            for (int i = 0; i < step.times(); i++) {
-                connection.binaryLogs().flush();
-            }
-        });
-    }
-
-    @Override
-    public Call purge(BinlogStep.PurgeBinaryLogs step) {
-        return () -> {
-            Optional<Refusal> refusal = admitErasure().refusal();
-            return refusal.isPresent()
-                    ? refusal.map(Refusal::message)
-                    : BinlogPurge.run(connection.binaryLogs(), step, tasks);
-        };
-    }
-
-    @Override
-    public Call killQuery(ClientStep.KillQuery step) {
-        return statement(() -> connection.killQuery(step.connectionId()));
-    }
-
-    @Override
-    public Call restart(SettingStep.Restart step) {
-        return statement(() -> connection.lifecycle().restartIfStartedAt(step.startTime()));
-    }
-
-    @Override
-    public Call setSyncing(SettingStep.SetSyncing step) {
-        return statement(() -> connection.setSyncing(step.syncing()));
-    }
-
-    @Override
-    public Call setOfflineMode(SettingStep.SetOfflineMode step) {
-        return statement(() -> connection.clients().setOfflineMode(step.isEnabled()));
-    }
-
-    @Override
-    public Call releaseCommits(ClientStep.ReleaseCommits step) {
-        return statement(() -> connection.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT));
-    }
-
-    @Override
-    public Call disconnectClients(ClientStep.DisconnectClients step) {
-        return statement(() -> connection.clients().disconnect());
-    }
-
-    @Override
-    public Call prepareCloneDonor(CloneStep.PrepareCloneDonor step) {
-        return () -> CloneRunner.prepareDonor(context.writers().to(step.donor()).cloning());
-    }
-
-    @Override
-    public Call cloneInstance(CloneStep.CloneInstance step) {
-        return () -> new CloneRunner(
-                        connection,
-                        context.writers().openFence(step.key()),
-                        tasks,
-                        CloneRunner.RESTART_TIMEOUT,
-                        this::rejectionAfterClone)
-                .cloneFrom(step.donor(), step.timeout(), this::admitErasure);
-    }
-
-    /** Asks {@code guard} first, because only that call waits for a temporary rejection to end. */
-    private Optional<String> rejectionAfterClone() {
-        Optional<String> reason = guard.get().flatMap(rejection -> reasonNotToSetReadOnly.get());
-        wasRejectedByGuard = reason.isPresent();
-        return reason;
-    }
-
-    @Override
-    public Call runCopyHooks(CloneStep.RunCopyHooks step) {
-        return () -> {
-            Checked<Instance> server = admitErasure();
-            return server.value().isPresent()
-                    ? eraser.runCopyHooks(server.value().get())
-                    : server.refusal().map(Refusal::message);
-        };
-    }
-
-    @Override
-    public Call rewind(RewindStep step) {
-        return () -> {
-            if (step instanceof RewindStep.RestoreGtids restore) {
-                // On MariaDB, setting the GTIDs resets the binary log again.
-                connection.binaryLogs().disconnectReaders();
-                return RewindCalls.restoreGtids(connection.rewinding(), restore.target());
-            }
-            return eraser.rewind(this::admitErasure);
-        };
-    }
-
     /** Call just before a destructive statement. Asks the guard again, because the gate's reading can take seconds. */
     private Checked<Instance> admitErasure() {
-        return eraser.admit()
-                .check(server -> askGuardAgain().map(reason -> Refusal.of(RefusalCode.NOT_LEADER, reason)));
+        return context.eraser()
+                .admit()
+                .check(server -> askGuardAgain().objection().map(reason -> Refusal.of(RefusalCode.NOT_LEADER, reason)));
     }
 
-    private Optional<String> askGuardAgain() {
-        Optional<String> rejection = guard.get();
-        wasRejectedByGuard = rejection.isPresent();
-        return rejection;
+    /** For a step that has had to wait before its change. */
+    private Verdict askGuardAgain() {
+        Verdict verdict = verdict(context.guard().awaitDecision(tasks));
+        wasRejectedByGuard = !verdict.isAllowed();
+        return verdict;
     }
 
-    @Override
-    public Call setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step) {
-        return statement(() -> connection.history().mergeBinlogPosition());
+    /** Asks for the guard's decision first, because only that call waits for a temporary rejection to end. */
+    private Verdict mayFenceAfterClone() {
+        Verdict verdict = askGuardAgain().isAllowed()
+                ? Verdict.allowed()
+                : verdict(context.guard().reasonNotToSetReadOnly());
+        wasRejectedByGuard = !verdict.isAllowed();
+        return verdict;
     }
 
-    @Override
-    public Call setSlavePosFromCoordinates(BinlogStep.SetSlavePosFromCoordinates step) {
-        return () -> MariaDbSlavePos.setFromCoordinates(connection, connections, step);
+    private Verdict mayWait() {
+        return verdict(context.guard().reasonToStopWaiting());
     }
 
-    @Override
-    public Call startUntilGtids(ChannelStep.StartUntilGtids step) {
-        return () -> {
-            if (connection
-                    .readStatus()
-                    .executed()
-                    .filter(step.executed()::contains)
-                    .isEmpty()) {
-                return Optional.of("it has executed a transaction since it was checked");
-            }
-            connection.startUntilGtids(step.channel(), step.until());
-            return Optional.empty();
-        };
+    private static Verdict verdict(Optional<String> rejection) {
+        return rejection.map(Verdict::refused).orElseGet(Verdict::allowed);
     }
 
-    @Override
-    public Call compareWithSource(ChannelStep.CompareWithSource step) {
-        return () -> new AttachedReplicaCheck(connection, connections.to(step.source()), tasks).run(step);
-    }
-
-    @Override
-    public Call renewAccount(ChannelStep.RenewAccount step) {
-        return () -> ChannelCalls.renewAccount(connection, step);
-    }
-
-    @Override
-    public Call replaceChannels(ChannelStep.ReplaceChannels step) {
-        return statement(() -> ChannelCalls.replaceChannels(connection, step));
-    }
-
-    static ReplicationThreads threads(Step.Threads threads) {
+    private static ReplicationThreads threads(Step.Threads threads) {
         return switch (threads) {
             case BOTH -> ReplicationThreads.BOTH;
             case IO -> ReplicationThreads.IO;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The latest values that the steps of one plan have read from each server. Thread-safe. */
-final class StepResults {
+class StepResults {
 
     private final Map<InstanceKey, ReplicationStatus> statuses = new ConcurrentHashMap<>();
     private final Map<InstanceKey, BinlogCoordinates> startCoordinates = new ConcurrentHashMap<>();
@@ -68,6 +68,10 @@ final class StepResults {
 
     Map<InstanceKey, ReplicationStatus> statuses() {
         return statuses;
+    }
+
+    BinlogCoordinates require(Position position) throws StepFailure {
+        return resolve(position).orElseThrow(() -> new StepFailure("unknown coordinates: " + position.describe()));
     }
 
     /** The coordinates of the position; empty if they were not read or the server has none. */

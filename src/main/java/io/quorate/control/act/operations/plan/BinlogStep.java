@@ -15,11 +15,6 @@ public sealed interface BinlogStep extends Step {
         public String describe() {
             return times == 1 ? "rotate the binary log" : "rotate the binary log " + times + " times";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.flush(this);
-        }
     }
 
     /**
@@ -37,11 +32,6 @@ public sealed interface BinlogStep extends Step {
                             ? ", if no more than " + maxReaders.getAsInt() + " connection(s) read them"
                             : ", even if they are being read");
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.purge(this);
-        }
     }
 
     /** Commits an empty transaction with the GTID. Does nothing if the GTID has already been executed. */
@@ -50,11 +40,6 @@ public sealed interface BinlogStep extends Step {
         public String describe() {
             return "commit an empty transaction as " + gtid;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.injectEmpty(this);
-        }
     }
 
     /** Uses up the next sequence number of a domain on a writable MariaDB server. */
@@ -62,11 +47,6 @@ public sealed interface BinlogStep extends Step {
         @Override
         public String describe() {
             return "log a statement without effect in GTID domain " + domain;
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.advanceSequence(this);
         }
     }
 
@@ -84,11 +64,6 @@ public sealed interface BinlogStep extends Step {
         public Duration timeout() {
             return Duration.ofMinutes(2);
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.removeErrantGtids(this);
-        }
     }
 
     /** Sets {@code gtid_purged}. Fails unless {@code gtid_executed} is empty. */
@@ -96,11 +71,6 @@ public sealed interface BinlogStep extends Step {
         @Override
         public String describe() {
             return "set gtid_purged to " + gtids.toLine();
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setPurged(this);
         }
     }
 
@@ -112,11 +82,6 @@ public sealed interface BinlogStep extends Step {
         @Override
         public String describe() {
             return "add the GTIDs in its binary log to gtid_slave_pos";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setSlavePosFromBinlog(this);
         }
     }
 
@@ -130,11 +95,6 @@ public sealed interface BinlogStep extends Step {
         @Override
         public String describe() {
             return "set gtid_slave_pos to its applied position in the binary log of " + source;
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setSlavePosFromCoordinates(this);
         }
     }
 }

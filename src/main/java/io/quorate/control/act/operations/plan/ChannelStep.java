@@ -20,11 +20,6 @@ public sealed interface ChannelStep extends Step {
                     ? "remove the replication delay"
                     : "set the replication delay to " + delay.toSeconds() + " s";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setDelay(this);
-        }
     }
 
     /**
@@ -39,11 +34,6 @@ public sealed interface ChannelStep extends Step {
         @Override
         public String describe() {
             return "skip the transaction that fails with error " + errorNumber;
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.skip(this);
         }
     }
 
@@ -64,11 +54,6 @@ public sealed interface ChannelStep extends Step {
             return "set the replication account from the credentials on the server"
                     + (disablesTls ? ", without TLS, which its source does not offer" : "");
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.renewAccount(this);
-        }
     }
 
     /**
@@ -83,11 +68,6 @@ public sealed interface ChannelStep extends Step {
             return "remove the donor's replication channels"
                     + (own.isPresent() ? ", and restore its own with its options and filters" : "");
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.replaceChannels(this);
-        }
     }
 
     /**
@@ -99,11 +79,6 @@ public sealed interface ChannelStep extends Step {
         @Override
         public String describe() {
             return "replicate up to " + until.toLine();
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.startUntilGtids(this);
         }
     }
 
@@ -123,11 +98,6 @@ public sealed interface ChannelStep extends Step {
         @Override
         public Duration timeout() {
             return progressTimeout.plus(STATEMENT_TIMEOUT);
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.compareWithSource(this);
         }
     }
 }

@@ -14,11 +14,6 @@ public sealed interface ClientStep extends Step {
         public String describe() {
             return "kill the query of connection " + connectionId;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.killQuery(this);
-        }
     }
 
     /** Disconnects all clients except replicas and Quorate, so that they reconnect to the new primary. */
@@ -27,11 +22,6 @@ public sealed interface ClientStep extends Step {
         public String describe() {
             return "disconnect its clients";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.disconnectClients(this);
-        }
     }
 
     /** Ends the binlog dump thread that serves the replica. A running replica reconnects at once. */
@@ -39,11 +29,6 @@ public sealed interface ClientStep extends Step {
         @Override
         public String describe() {
             return "disconnect " + replica.key();
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.disconnectReplica(this);
         }
     }
 
@@ -57,11 +42,6 @@ public sealed interface ClientStep extends Step {
         @Override
         public String describe() {
             return "end the wait of the commits that a replica has received";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.endSemiSyncWait(this);
         }
     }
 
@@ -85,11 +65,6 @@ public sealed interface ClientStep extends Step {
         @Override
         public Duration timeout() {
             return Duration.ofSeconds(5);
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.releaseCommits(this);
         }
     }
 }

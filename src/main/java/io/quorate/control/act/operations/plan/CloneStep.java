@@ -16,11 +16,6 @@ public sealed interface CloneStep extends Step {
         public String describe() {
             return "check that " + donor + " can be a clone donor, installing the clone plugin if it is missing";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.prepareCloneDonor(this);
-        }
     }
 
     /** The step that deletes the server's data. */
@@ -41,11 +36,6 @@ public sealed interface CloneStep extends Step {
         public String describe() {
             return "DELETE ALL ITS DATA and copy " + donor + " with the CopyProcesses hooks";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.runCopyHooks(this);
-        }
     }
 
     /**
@@ -56,11 +46,6 @@ public sealed interface CloneStep extends Step {
         @Override
         public String describe() {
             return "DELETE ALL ITS DATA, clone " + donor + ", and restart";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.cloneInstance(this);
         }
     }
 }

@@ -65,9 +65,4 @@ public record Correlate(
     public boolean changesServer() {
         return false;
     }
-
-    @Override
-    public <T> T accept(Step.Visitor<T> visitor) {
-        return visitor.correlate(this);
-    }
 }

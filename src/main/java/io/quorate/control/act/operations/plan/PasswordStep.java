@@ -14,11 +14,6 @@ public sealed interface PasswordStep extends Step {
         public String describe() {
             return "check the configured replication account on " + source;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.password(this);
-        }
     }
 
     /**
@@ -31,11 +26,6 @@ public sealed interface PasswordStep extends Step {
         public String describe() {
             return "store the configured replication password";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.password(this);
-        }
     }
 
     /** Removes the record of {@link Begin}. */
@@ -43,11 +33,6 @@ public sealed interface PasswordStep extends Step {
         @Override
         public String describe() {
             return "record that the I/O thread has been restarted";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.password(this);
         }
     }
 }

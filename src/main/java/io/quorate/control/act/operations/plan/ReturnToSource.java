@@ -14,9 +14,4 @@ public record ReturnToSource(InstanceKey key, String channel, InstanceKey source
     public String describe() {
         return "replicate from " + source + " again, starting at " + position.describe();
     }
-
-    @Override
-    public <T> T accept(Step.Visitor<T> visitor) {
-        return visitor.returnToSource(this);
-    }
 }

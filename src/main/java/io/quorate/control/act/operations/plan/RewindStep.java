@@ -7,11 +7,6 @@ import java.time.Duration;
 /** A step in removing a server's errant transactions without a copy. */
 public sealed interface RewindStep extends Step {
 
-    @Override
-    default <T> T accept(Visitor<T> visitor) {
-        return visitor.rewind(this);
-    }
-
     /** Undoes the rows, resets the binary logs, and gives the server its GTID set without the errant transactions. */
     record UndoErrant(InstanceKey key) implements RewindStep, DestructiveStep {
         @Override

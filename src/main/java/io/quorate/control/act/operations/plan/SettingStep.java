@@ -17,11 +17,6 @@ public sealed interface SettingStep extends Step {
         public String describe() {
             return installsPlugins ? "install the semi-sync plugins" : "prepare semi-sync";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.prepareSemiSync(this);
-        }
     }
 
     /** Sets the source-side semi-sync variables. */
@@ -30,11 +25,6 @@ public sealed interface SettingStep extends Step {
         public String describe() {
             return "set semi-sync to wait " + settings.timeout().toMillis() + " ms for "
                     + Plurals.of(settings.waitForReplicas(), "replica");
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.configureSemiSync(this);
         }
     }
 
@@ -54,11 +44,6 @@ public sealed interface SettingStep extends Step {
         public Duration timeout() {
             return STATEMENT_TIMEOUT.plusSeconds(events.size());
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setEventsEnabled(this);
-        }
     }
 
     /** Runs {@code RESTART}, unless the server's process no longer has this start time. */
@@ -66,11 +51,6 @@ public sealed interface SettingStep extends Step {
         @Override
         public String describe() {
             return "restart it";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.restart(this);
         }
     }
 
@@ -80,11 +60,6 @@ public sealed interface SettingStep extends Step {
         public String describe() {
             return isEnabled ? "enable offline_mode" : "disable offline_mode";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setOfflineMode(this);
-        }
     }
 
     /** Unless the new values are the relaxed ones, also makes all earlier commits durable. */
@@ -92,11 +67,6 @@ public sealed interface SettingStep extends Step {
         @Override
         public String describe() {
             return syncing.waitsForDisk() ? "sync its commits again" : "stop syncing each commit";
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setSyncing(this);
         }
     }
 }

@@ -56,105 +56,6 @@ public sealed interface Step
         return STATEMENT_TIMEOUT;
     }
 
-    <T> T accept(Visitor<T> visitor);
-
-    /** Has one method for each step type, so that the compiler detects an unhandled type. */
-    interface Visitor<T> {
-        T stop(StopReplication step);
-
-        T start(StartReplication step);
-
-        T awaitApplied(AwaitRelayLogsApplied step);
-
-        T awaitExecuted(AwaitExecuted step);
-
-        T awaitReplicating(AwaitReplicating step);
-
-        T awaitSourceCatchUp(AwaitSourceCatchUp step);
-
-        T readPositions(ReadPositions step);
-
-        T readLogEnd(ReadLogEnd step);
-
-        T runUntil(RunUntil step);
-
-        T changeSource(ChangeSource step);
-
-        T copyAccount(CopyAccount step);
-
-        T detach(DetachSource step);
-
-        T reset(ResetReplication step);
-
-        T setReadOnly(SetReadOnly step);
-
-        T setSemiSync(SetSemiSync step);
-
-        T correlate(Correlate step);
-
-        T returnToSource(ReturnToSource step);
-
-        T flush(BinlogStep.FlushBinaryLogs step);
-
-        T purge(BinlogStep.PurgeBinaryLogs step);
-
-        T injectEmpty(BinlogStep.InjectEmpty step);
-
-        T advanceSequence(BinlogStep.AdvanceSequence step);
-
-        T removeErrantGtids(BinlogStep.RemoveErrantGtids step);
-
-        T setPurged(BinlogStep.SetPurged step);
-
-        T setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step);
-
-        T setSlavePosFromCoordinates(BinlogStep.SetSlavePosFromCoordinates step);
-
-        T setDelay(ChannelStep.SetDelay step);
-
-        T skip(ChannelStep.SkipTransaction step);
-
-        T renewAccount(ChannelStep.RenewAccount step);
-
-        T replaceChannels(ChannelStep.ReplaceChannels step);
-
-        T startUntilGtids(ChannelStep.StartUntilGtids step);
-
-        T compareWithSource(ChannelStep.CompareWithSource step);
-
-        T password(PasswordStep step);
-
-        T killQuery(ClientStep.KillQuery step);
-
-        T disconnectClients(ClientStep.DisconnectClients step);
-
-        T releaseCommits(ClientStep.ReleaseCommits step);
-
-        T endSemiSyncWait(ClientStep.EndSemiSyncWait step);
-
-        T disconnectReplica(ClientStep.DisconnectReplica step);
-
-        T prepareSemiSync(SettingStep.PrepareSemiSync step);
-
-        T configureSemiSync(SettingStep.ConfigureSemiSync step);
-
-        T setEventsEnabled(SettingStep.SetEventsEnabled step);
-
-        T setOfflineMode(SettingStep.SetOfflineMode step);
-
-        T setSyncing(SettingStep.SetSyncing step);
-
-        T restart(SettingStep.Restart step);
-
-        T prepareCloneDonor(CloneStep.PrepareCloneDonor step);
-
-        T cloneInstance(CloneStep.CloneInstance step);
-
-        T runCopyHooks(CloneStep.RunCopyHooks step);
-
-        T rewind(RewindStep step);
-    }
-
     /** The steps used to move a replica by Pseudo-GTID. */
     sealed interface PseudoGtidStep extends Step permits Correlate, ReturnToSource {}
 
@@ -195,11 +96,6 @@ public sealed interface Step
         public String describe() {
             return "stop " + threads.description + channelSuffix(channel);
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.stop(this);
-        }
     }
 
     /**
@@ -226,11 +122,6 @@ public sealed interface Step
         public String describe() {
             return "start " + threads.description + channelSuffix(channel);
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.start(this);
-        }
     }
 
     /** Waits until the relay logs have been applied. The SQL thread must be running. */
@@ -244,11 +135,6 @@ public sealed interface Step
         public boolean changesServer() {
             return false;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.awaitApplied(this);
-        }
     }
 
     /** Waits until the server has executed the GTID set. */
@@ -261,11 +147,6 @@ public sealed interface Step
         @Override
         public boolean changesServer() {
             return false;
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.awaitExecuted(this);
         }
     }
 
@@ -299,11 +180,6 @@ public sealed interface Step
         public boolean changesServer() {
             return false;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.awaitReplicating(this);
-        }
     }
 
     /**
@@ -320,11 +196,6 @@ public sealed interface Step
         public boolean changesServer() {
             return false;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.awaitSourceCatchUp(this);
-        }
     }
 
     /** Reads the replication status and the executed GTIDs, and adds them to the report. */
@@ -337,11 +208,6 @@ public sealed interface Step
         @Override
         public boolean changesServer() {
             return false;
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.readPositions(this);
         }
     }
 
@@ -356,11 +222,6 @@ public sealed interface Step
         public boolean changesServer() {
             return false;
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.readLogEnd(this);
-        }
     }
 
     /**
@@ -372,11 +233,6 @@ public sealed interface Step
         @Override
         public String describe() {
             return "replicate up to " + until.describe() + channelSuffix(channel) + timeoutSuffix(timeout);
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.runUntil(this);
         }
     }
 
@@ -421,11 +277,6 @@ public sealed interface Step
             return "replicate from " + source + channelSuffix(channel)
                     + position.map(p -> " starting at " + p.describe()).orElse(", by GTID");
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.changeSource(this);
-        }
     }
 
     /**
@@ -448,11 +299,6 @@ public sealed interface Step
         public String describe() {
             return "copy the replication account of " + accountSource + channelSuffix(channel);
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.copyAccount(this);
-        }
     }
 
     /** Prefixes the source's host with {@code //} so that the replica cannot connect. An operator can reverse this. */
@@ -461,11 +307,6 @@ public sealed interface Step
         public String describe() {
             return "detach it from " + source.reattached() + channelSuffix(channel);
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.detach(this);
-        }
     }
 
     /** Runs {@code RESET REPLICA ALL}, which also deletes the relay logs. The channel must be stopped. */
@@ -473,11 +314,6 @@ public sealed interface Step
         @Override
         public String describe() {
             return "reset replication" + channelSuffix(channel);
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.reset(this);
         }
     }
 
@@ -502,11 +338,6 @@ public sealed interface Step
             String readOnlyText = superReadOnly ? "make it super-read-only" : "make it read-only";
             return readOnly ? readOnlyText : "make it writable";
         }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setReadOnly(this);
-        }
     }
 
     /** Enables or disables one side of semi-synchronous replication. */
@@ -520,11 +351,6 @@ public sealed interface Step
         @Override
         public String describe() {
             return (enabled ? "enable" : "disable") + " semi-sync as " + (side == Side.SOURCE ? "source" : "replica");
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.setSemiSync(this);
         }
     }
 

@@ -55,26 +55,21 @@ public final class Correlation {
         return step.key();
     }
 
-    /** Returns the reason for a failure; empty on success. */
-    public Optional<String> run() throws ServerException {
+    /** Returns when the result is in the cache, or when a precheck has found no difference. */
+    public void run() throws ServerException, CorrelationException {
         String reason = "the replica has no binary log or relay log to match";
         for (Kind kind : step.logKinds()) {
-            try {
-                Optional<BinlogCoordinates> end = executedPosition(kind);
-                if (end.isEmpty()) {
-                    continue;
-                }
-                Optional<Optional<String>> result = compare(kind, end.get());
-                if (result.isPresent()) {
-                    return result.get();
-                }
-                reason = "there is no Pseudo-GTID entry in its "
-                        + (kind == Kind.RELAY_LOG ? "relay logs" : "binary logs") + " up to " + end.get();
-            } catch (CorrelationException e) {
-                return Optional.of(e.reason());
+            Optional<BinlogCoordinates> end = executedPosition(kind);
+            if (end.isEmpty()) {
+                continue;
             }
+            if (compare(kind, end.get())) {
+                return;
+            }
+            reason = "there is no Pseudo-GTID entry in its " + (kind == Kind.RELAY_LOG ? "relay logs" : "binary logs")
+                    + " up to " + end.get();
         }
-        return Optional.of(reason);
+        throw new CorrelationException(reason);
     }
 
     private EventLog replicaLog(Kind kind) {
@@ -99,16 +94,15 @@ public final class Correlation {
     }
 
     /**
-     * Compares the logs from the end of the precheck, or else from the last Pseudo-GTID entry. The outer
-     * {@code Optional} is empty if neither starting point exists. The inner {@code Optional} holds the reason for a
-     * failure, and is empty on success.
+     * Compares the logs from the end of the precheck, or else from the last Pseudo-GTID entry. Returns false if
+     * neither starting point exists.
      */
-    private Optional<Optional<String>> compare(Kind kind, BinlogCoordinates end)
-            throws ServerException, CorrelationException {
+    private boolean compare(Kind kind, BinlogCoordinates end) throws ServerException, CorrelationException {
         Optional<MatchedCoordinates> precheckEnd = correlationCache.lastMatch(replica(), step.target(), kind);
         if (precheckEnd.isPresent()) {
             try {
-                return Optional.of(compareFrom(kind, precheckEnd.get(), end));
+                compareFrom(kind, precheckEnd.get(), end);
+                return true;
             } catch (ServerException e) {
                 // The relay log file that the precheck read may have been applied and purged since. In that case, start
                 // again from a Pseudo-GTID entry in a newer file.
@@ -118,7 +112,10 @@ public final class Correlation {
             }
         }
         Optional<MatchedCoordinates> start = findStartingPoint(kind, end);
-        return start.isPresent() ? Optional.of(compareFrom(kind, start.get(), end)) : Optional.empty();
+        if (start.isPresent()) {
+            compareFrom(kind, start.get(), end);
+        }
+        return start.isPresent();
     }
 
     private Optional<MatchedCoordinates> findStartingPoint(Kind kind, BinlogCoordinates end)
@@ -151,7 +148,7 @@ public final class Correlation {
         return targetEntry.get();
     }
 
-    private Optional<String> compareFrom(Kind kind, MatchedCoordinates start, BinlogCoordinates end)
+    private void compareFrom(Kind kind, MatchedCoordinates start, BinlogCoordinates end)
             throws ServerException, CorrelationException {
         LogComparison comparison =
                 new LogComparison(new EventMatcher(step.settings().skipTexts()));
@@ -163,20 +160,20 @@ public final class Correlation {
                 case NEEDS_TARGET_EVENTS -> {
                     if (!readTargetLog(comparison, targetCursor) && !waitForTarget()) {
                         cacheLastMatch(kind, comparison);
-                        return failureIfTargetBehind(comparison);
+                        if (step.isPrecheck() && isTargetReplicating()) {
+                            return;
+                        }
+                        throw targetIsBehind(comparison);
                     }
                 }
-                case DIFFERENT -> {
-                    return comparison
-                            .difference()
-                            .map(difference ->
-                                    "the logs of " + replica() + " and " + step.target() + " differ " + difference);
-                }
+                case DIFFERENT ->
+                    throw new CorrelationException("the logs of " + replica() + " and " + step.target() + " differ "
+                            + comparison.difference().orElseThrow());
                 case FOUND -> {
                     cacheLastMatch(kind, comparison);
                     correlationCache.putMatchedCoordinates(
                             replica(), step.target(), comparison.coordinates().orElseThrow());
-                    return Optional.empty();
+                    return;
                 }
             }
         }
@@ -246,13 +243,11 @@ public final class Correlation {
         return targetServer.status().channels().stream().anyMatch(c -> c.sqlThread() != ThreadState.STOPPED);
     }
 
-    private Optional<String> failureIfTargetBehind(LogComparison comparison) throws ServerException {
-        if (step.isPrecheck() && isTargetReplicating()) {
-            return Optional.empty();
-        }
+    private CorrelationException targetIsBehind(LogComparison comparison) throws ServerException {
         String pendingEventText =
                 comparison.pendingReplicaEvent().map(e -> ": " + e).orElse("");
-        return Optional.of(step.target() + " is behind " + replica() + ", which has executed more" + pendingEventText
+        return new CorrelationException(step.target() + " is behind " + replica() + ", which has executed more"
+                + pendingEventText
                 + (isTargetReplicating() ? "" : "; match " + step.target() + " below " + replica() + " instead"));
     }
 }

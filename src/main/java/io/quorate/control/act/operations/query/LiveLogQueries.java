@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.query;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.raft.core.log.Entry;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.control.act.operations.plan.Checked;
@@ -176,17 +177,18 @@ final class LiveLogQueries implements LogQueries {
                     services.policy().catchUpTimeout(),
                     /* isPrecheck= */ false);
             CorrelationCache correlationCache = new CorrelationCache();
-            Optional<String> failure = new Correlation(
-                            step,
-                            LogServer.of(connections.to(key)).upTo(position),
-                            LogServer.of(connections.to(other)),
-                            correlationCache,
-                            services.tasks())
-                    .run();
-            return failure.<Checked<BinlogCoordinates>>map(
-                            reason -> Checked.refused(RefusalCode.NO_PSEUDO_GTID, reason))
-                    .orElseGet(() -> Checked.of(
-                            correlationCache.matchedCoordinates(key, other).orElseThrow()));
+            try {
+                new Correlation(
+                                step,
+                                LogServer.of(connections.to(key)).upTo(position),
+                                LogServer.of(connections.to(other)),
+                                correlationCache,
+                                services.tasks())
+                        .run();
+            } catch (CorrelationException e) {
+                return Checked.refused(RefusalCode.NO_PSEUDO_GTID, e.reason());
+            }
+            return Checked.of(correlationCache.matchedCoordinates(key, other).orElseThrow());
         });
     }
 

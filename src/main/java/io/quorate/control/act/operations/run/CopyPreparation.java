@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.ErasureGate;
@@ -173,23 +174,22 @@ record CopyPreparation(
                 rewindTarget());
     }
 
-    /** Returns why the server must not be attached. */
-    Optional<String> runHooks(Instance target) throws ServerException {
+    /** Returns only if the server may be attached. */
+    void runHooks(Instance target) throws ServerException, StepFailure {
         PendingCopy copy = tracker.current().orElseThrow();
         Optional<String> failure = services.copyHooks()
                 .run(operation, ErasePermit.of(target), donor(), copy.request().id());
         if (failure.isPresent()) {
-            return Optional.of("the server's data may be incomplete: " + failure.get());
+            throw new StepFailure("the server's data may be incomplete: " + failure.get());
         }
         ServerWriter server = writers.to(operation.server());
         server.close();
         if (server.readStatus().executed().filter(copy::hasDonorsTransactions).isEmpty()) {
-            return Optional.of("the hooks succeeded, but the server lacks transactions of " + donor()
+            throw new StepFailure("the hooks succeeded, but the server lacks transactions of " + donor()
                     + "; a hook must restore the data and its GTID position");
         }
         // The next leader could not tell a finished copy from a server that someone else has attached.
         var _ = tracker.recordPhase(Phase.ATTACHING);
-        return Optional.empty();
     }
 
     /** Only the refusal for an unreachable server is retried automatically. */

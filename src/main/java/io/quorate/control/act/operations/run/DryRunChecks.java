@@ -95,7 +95,8 @@ final class DryRunChecks {
                     "GRANT " + privilege.get() + " ON *.* to that account");
         }
         if (step instanceof BinlogStep.PurgeBinaryLogs purge) {
-            return BinlogPurge.purgeBlocker(connections.to(key).binaryLogs(), purge)
+            return BinlogPurge.mayPurge(connections.to(key).binaryLogs(), purge)
+                    .objection()
                     .flatMap(reason ->
                             refuse(key + ": " + reason, "name an existing file, and check what reads the logs"));
         }

@@ -1,9 +1,10 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.Eraser;
+import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
@@ -13,7 +14,6 @@ import io.quorate.control.act.operations.plan.erase.RewindRules;
 import io.quorate.model.Instance;
 import io.quorate.model.rewind.Reversal;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,13 +94,12 @@ final class ErasureRun implements Eraser {
     }
 
     @Override
-    public Optional<String> runCopyHooks(Instance server) throws ServerException {
-        return copy.orElseThrow().runHooks(server);
+    public void runCopyHooks(Instance server) throws ServerException, StepFailure {
+        copy.orElseThrow().runHooks(server);
     }
 
     @Override
-    public Optional<String> rewind(Supplier<Checked<Instance>> admission) throws ServerException {
-        Rewinding.Writer server = writers.to(gate.erasure().server()).rewinding();
+    public RewindCalls.Journal rewind() {
         // A further attempt keeps the recorded number of the first binary log file.
         Reversal reversal = gate.planned()
                 .reversal()
@@ -108,6 +107,6 @@ final class ErasureRun implements Eraser {
                 .withTarget(tracker.current()
                         .flatMap(record -> record.request().rewind())
                         .orElseThrow());
-        return new RewindRun(server, reversal, new RewindRules(gate.erasure(), gate.planned()), tracker).run(admission);
+        return new RewindRun(reversal, new RewindRules(gate.erasure(), gate.planned()), tracker);
     }
 }

@@ -1,50 +1,32 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.Rewinding;
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.RewindCalls;
-import io.quorate.control.act.operations.plan.Checked;
-import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.erase.RewindRules;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
-import io.quorate.model.Instance;
+import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/**
- * The destructive step of a rewind. Until the rows are undone, the server's binary log shows what is left to do. That log is
- * deleted only once the rewind's record shows it instead.
- */
-record RewindRun(Rewinding.Writer server, Reversal reversal, RewindRules rules, CopyTracker tracker) {
+/** Keeps the record of a rewind in step with its destructive step. */
+record RewindRun(Reversal reversal, RewindRules rules, CopyTracker tracker) implements RewindCalls.Journal {
 
-    /** Returns the reason for a failure. Blocks. */
-    Optional<String> run(Supplier<Checked<Instance>> gate) throws ServerException {
-        Optional<Refusal> refusal = gate.get().refusal();
-        if (refusal.isEmpty()) {
-            refusal = undo();
-        }
-        Optional<String> failure = refusal.map(Refusal::message)
-                .or(() -> tracker.recordPhase(Phase.RESETTING))
-                .or(() -> rules.ownProof().flatMap(tracker::dropProof))
-                .or(() -> gate.get().refusal().map(Refusal::message));
-        if (failure.isPresent()) {
-            return failure;
-        }
-        server.resetBinaryLogs(reversal);
-        return RewindCalls.restoreGtids(server, reversal.target());
+    @Override
+    public String explain(Irreversible obstacle) {
+        return rules.refusal(obstacle).message();
     }
 
-    private Optional<Refusal> undo() throws ServerException {
-        Optional<Irreversible> obstacle = Optional.empty();
-        try {
-            obstacle = server.undo(reversal);
-        } finally {
-            if (obstacle.isEmpty()) {
-                tracker.onDataMayHaveChanged();
-            }
+    @Override
+    public void onRowsMayHaveChanged() {
+        tracker.onDataMayHaveChanged();
+    }
+
+    @Override
+    public void recordUndo() throws StepFailure {
+        Optional<String> failure = tracker.recordPhase(PendingCopy.Phase.RESETTING)
+                .or(() -> rules.ownProof().flatMap(tracker::dropProof));
+        if (failure.isPresent()) {
+            throw new StepFailure(failure.get());
         }
-        return obstacle.map(rules::refusal);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,9 +23,9 @@ class AttachedReplicaCheckTest {
     }
 
     private static Optional<String> runCompletenessCheck(FakeServers servers, Duration timeout) throws ServerException {
-        return new AttachedReplicaCheck(
+        return failureOf(() -> new AttachedReplicaCheck(
                         servers.forOperations(key("db2")), servers.forOperations(key("db1")), new ManualTasks())
-                .run(new ChannelStep.CompareWithSource(key("db2"), "", key("db1"), timeout));
+                .run(new ChannelStep.CompareWithSource(key("db2"), "", key("db1"), timeout)));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.Cloning;
@@ -14,6 +15,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,13 +44,13 @@ class CloneRunnerTest {
 
     private Optional<String> runClone(Duration restartTimeout) throws ServerException {
         servers.server("db1").setClonePlugin(cloning);
-        return new CloneRunner(
+        return failureOf(() -> new CloneRunner(
                         servers.forChanges(Topologies.key("db1"), TestClaims.CLAIM),
                         servers.forChanges(Topologies.key("db1"), TestClaims.CLAIM),
                         new ManualTasks(),
                         restartTimeout,
-                        Optional::empty)
-                .cloneFrom(DONOR, Duration.ofMinutes(1), () -> admission);
+                        Verdict::allowed)
+                .cloneFrom(DONOR, Duration.ofMinutes(1), () -> admission));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.FailingTransaction;
@@ -20,6 +21,7 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests replacing {@code gtid_executed}, and restoring it after a failure at any point. */
@@ -51,6 +53,15 @@ class HistoryResetTest {
         });
     }
 
+    private Optional<String> remove(GtidSet errant, Supplier<Checked<Instance>> gate, Runnable beforeReset)
+            throws ServerException {
+        return failureOf(() -> newHistoryReset().remove(errant, gate, beforeReset));
+    }
+
+    private Optional<String> restore(GtidSet gtids) throws ServerException {
+        return failureOf(() -> newHistoryReset().restore(gtids));
+    }
+
     private Checked<Instance> admit() {
         return Checked.of(Topologies.parse("db2 gtid=" + server.executed.toLine())
                 .primary()
@@ -60,8 +71,7 @@ class HistoryResetTest {
 
     @Test
     void deletesNothingThatTheGateRefuses() throws ServerException {
-        assertThat(newHistoryReset()
-                        .remove(ERRANT_GTIDS, () -> Checked.refused(RefusalCode.WRONG_STATE, "in use"), () -> {}))
+        assertThat(remove(ERRANT_GTIDS, () -> Checked.refused(RefusalCode.WRONG_STATE, "in use"), () -> {}))
                 .isPresent();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
@@ -69,22 +79,20 @@ class HistoryResetTest {
     @Test
     void keepsATransactionThatArrivesWhileTheGtidsAreBeingStored() throws ServerException {
         GtidSet later = server.executed.union(GtidSet.parse(SOURCE_UUID + ":11"));
-        Optional<String> failure = newHistoryReset()
-                .remove(
-                        ERRANT_GTIDS,
-                        () -> {
-                            server.executed = later;
-                            return admit();
-                        },
-                        () -> {});
+        Optional<String> failure = remove(
+                ERRANT_GTIDS,
+                () -> {
+                    server.executed = later;
+                    return admit();
+                },
+                () -> {});
         assertThat(failure).isPresent();
         assertThat(server.executed).isEqualTo(later);
     }
 
     @Test
     void storesTheGtidsToKeepBeforeTheReset() throws ServerException {
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
-                .isEmpty();
+        assertThat(remove(ERRANT_GTIDS, this::admit, () -> {})).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls)
                 .containsExactly(
@@ -96,24 +104,21 @@ class HistoryResetTest {
     @Test
     void doesNotResetIfTheGtidsToKeepCannotBeStored() throws ServerException {
         storeFailure = Optional.of("no majority");
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
-                .get()
-                .asString()
-                .contains("no majority");
+        assertThat(remove(ERRANT_GTIDS, this::admit, () -> {})).get().asString().contains("no majority");
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
 
     @Test
     void theErrorMessageListsTheGtidsToRestore() throws ServerException {
         server.setPurgedFailuresLeft = 99;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
+        assertThat(remove(ERRANT_GTIDS, this::admit, () -> {}))
                 .get()
                 .asString()
                 .contains("SET GLOBAL gtid_purged = '" + GTIDS_TO_KEEP.toLine() + "'");
         assertThat(server.executed.isEmpty()).isTrue();
         assertThat(storeCalls).hasSize(1);
         server.setPurgedFailuresLeft = 0;
-        assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).isEmpty();
+        assertThat(restore(GTIDS_TO_KEEP)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls).last().isEqualTo("db2:3306 is marked as restored");
     }
@@ -121,8 +126,7 @@ class HistoryResetTest {
     @Test
     void retriesWhenSettingGtidPurgedFails() throws ServerException {
         server.setPurgedFailuresLeft = 4;
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
-                .isEmpty();
+        assertThat(remove(ERRANT_GTIDS, this::admit, () -> {})).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
     }
 
@@ -130,21 +134,20 @@ class HistoryResetTest {
     void readsTheServerInsteadOfSettingGtidPurgedTwice() throws ServerException {
         server.losesReplies = true;
 
-        assertThat(newHistoryReset().remove(ERRANT_GTIDS, this::admit, () -> {}))
-                .isEmpty();
+        assertThat(remove(ERRANT_GTIDS, this::admit, () -> {})).isEmpty();
 
         assertThat(server.setPurgedCount).isOne();
     }
 
     @Test
     void doesNotRestoreIfGtidExecutedIsNotEmpty() throws ServerException {
-        assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
+        assertThat(restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
 
     @Test
     void doesNothingIfTheGtidsAreAlreadyRemoved() throws ServerException {
-        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99"), this::admit, () -> {}))
+        assertThat(remove(GtidSet.parse(REPLICA_UUID + ":99"), this::admit, () -> {}))
                 .isEmpty();
         assertThat(storeCalls).isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -28,8 +29,8 @@ class ReplicationStartCheckTest {
 
     private Optional<String> runCheck(Step.AwaitReplicating step) throws ServerException {
         try (ServerConnections connections = new ServerConnections(servers)) {
-            return new ReplicationStartCheck(connections, connections.to(REPLICA), new ManualTasks())
-                    .await(step, LoginRetry.Hook.NONE);
+            return failureOf(() -> new ReplicationStartCheck(connections, connections.to(REPLICA), new ManualTasks())
+                    .await(step, LoginRetry.Hook.NONE));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.pseudogtid;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.sql.ServerException;
@@ -43,7 +44,8 @@ class CorrelationTest {
         PseudoGtidSettings settings =
                 new PseudoGtidSettings(PseudoGtidPattern.ofSubstring("drop view", "asc:"), List.of(), eventsPerPage);
         Correlate step = new Correlate(REPLICA, "", TARGET, logKinds, settings, Duration.ofSeconds(2), isPrecheck);
-        return new Correlation(step, replica, target, correlationCache, new ManualTasks(() -> onSleep.run())).run();
+        return failureOf(() ->
+                new Correlation(step, replica, target, correlationCache, new ManualTasks(() -> onSleep.run())).run());
     }
 
     private void assertMatchesAt(String file, long position) throws ServerException {

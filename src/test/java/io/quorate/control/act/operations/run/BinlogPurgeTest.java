@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.run;
 
+import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.BinaryLogFile;
@@ -20,10 +21,10 @@ class BinlogPurgeTest {
     private final FakeLogs logs = new FakeLogs();
 
     private Optional<String> purge(String file, OptionalInt maxReaders) throws ServerException {
-        return BinlogPurge.run(
+        return failureOf(() -> BinlogPurge.run(
                 logs,
                 new BinlogStep.PurgeBinaryLogs(new InstanceKey("db1", 3306), file, maxReaders),
-                new ManualTasks());
+                new ManualTasks()));
     }
 
     @Test
