@@ -4,14 +4,25 @@ import io.quorate.config.keys.Area;
 import io.quorate.config.keys.Catalogue;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.KeyType;
+import io.quorate.config.keys.Origin;
+import io.quorate.config.keys.Reload;
 import io.quorate.config.keys.Status;
 import io.quorate.model.Secret;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Generates the tables of docs/reference/configuration.md, one for each area. */
 public final class ReferenceTable {
+
+    private static final Set<KeyType> TYPES_SHOWN_BY_DEFAULT =
+            EnumSet.of(KeyType.FLAG, KeyType.INTEGER, KeyType.NUMBER, KeyType.TEXT, KeyType.WORD, KeyType.MAPPING);
 
     private ReferenceTable() {}
 
@@ -21,18 +32,67 @@ public final class ReferenceTable {
     }
 
     private static String areaTable(Area area) {
-        return "### " + area.title() + "\n\n"
-                + "| Key | Type | Default | Supported | Change | Origin | Description |\n"
-                + "| --- | --- | --- | --- | --- | --- | --- |\n"
-                + area.keys().stream().map(ReferenceTable::row).collect(Collectors.joining());
+        return "### " + area.title() + "\n" + workingKeys(area) + ignoredKeys(area);
     }
 
-    private static String row(Key<?> key) {
-        String reloadLabel = key.isImplemented() ? key.reload().label() : "";
-        return "| `" + key.name() + "` | " + key.type().label() + " | " + defaultText(key) + " | "
-                + key.status().label() + " | " + reloadLabel + " | "
-                + key.origin().label() + " | " + description(key)
-                + " |\n";
+    private static String workingKeys(Area area) {
+        return table(
+                "| Key | Default | Notes | Description |\n|---|---|---|---|\n",
+                area.keys().stream()
+                        .filter(key -> reasonToIgnore(key).isEmpty())
+                        .map(key -> row(List.of(name(key), defaultText(key), notes(key), description(key)))));
+    }
+
+    /** Keys with the same status, origin and reason share a row. */
+    private static String ignoredKeys(Area area) {
+        Map<List<String>, List<String>> namesByCells = new LinkedHashMap<>();
+        for (Key<?> key : area.keys()) {
+            reasonToIgnore(key)
+                    .map(reason -> List.of(key.status().label(), key.origin().label(), reason))
+                    .ifPresent(cells -> namesByCells
+                            .computeIfAbsent(cells, _ -> new ArrayList<>())
+                            .add(name(key)));
+        }
+        return table(
+                "| Ignored keys | Status | Origin | Reason |\n|---|---|---|---|\n",
+                namesByCells.entrySet().stream()
+                        .map(group -> "| " + String.join(", ", group.getValue()) + " " + row(group.getKey())));
+    }
+
+    private static Optional<String> reasonToIgnore(Key<?> key) {
+        return switch (key.status()) {
+            case Status.NoEffect(String reason) -> Optional.of(reason);
+            case Status.Unsupported(String reason) -> Optional.of(reason);
+            case Status.Implemented _, Status.Alias _ -> Optional.empty();
+        };
+    }
+
+    private static String table(String header, Stream<String> rows) {
+        String body = rows.collect(Collectors.joining());
+        return body.isEmpty() ? "" : "\n" + header + body;
+    }
+
+    private static String row(List<String> cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    private static String name(Key<?> key) {
+        return "`" + key.name() + "`";
+    }
+
+    /** The page's introduction says what holds for a key without notes. */
+    private static String notes(Key<?> key) {
+        List<String> notes = new ArrayList<>();
+        if (key.isImplemented() && !TYPES_SHOWN_BY_DEFAULT.contains(key.type())) {
+            notes.add(key.type().label());
+        }
+        if (key.isImplemented() && key.reload() == Reload.RESTART) {
+            notes.add(key.reload().label());
+        }
+        if (key.origin() != Origin.OPENARK) {
+            notes.add(key.origin().label());
+        }
+        return String.join(", ", notes);
     }
 
     private static String defaultText(Key<?> key) {
@@ -66,12 +126,6 @@ public final class ReferenceTable {
                     + key.allowedWords().stream()
                             .map(word -> "`\"" + word + "\"`")
                             .collect(Collectors.joining(", ")) + ".";
-        }
-        if (key.status() instanceof Status.NoEffect noEffect) {
-            text += " Quorate ignores this key. " + noEffect.reason();
-        }
-        if (key.status() instanceof Status.Unsupported unsupported) {
-            text += " " + unsupported.reason();
         }
         return text.replace("|", "\\|");
     }

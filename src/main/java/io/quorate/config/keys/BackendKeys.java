@@ -12,12 +12,10 @@ public final class BackendKeys {
             .doc("Database that stores this node's state: `sqlite` (built in) or `mysql`.");
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .requiresRestart()
-            .doc("Path of the SQLite database. Quorate keeps a backup of its state in the table"
-                    + " `quorate_backup` and does not change orchestrator's tables. A single node also writes a"
-                    + " journal (its log of state changes) to the same directory: if the database is `NAME.db`,"
-                    + " the journal is `NAME-log.db`. With the value `:memory:`, the node normally stores"
-                    + " nothing on disk. However, if an earlier release left the journal `quorate-log.db` in the"
-                    + " working directory, the node continues to use that file.");
+            .doc("Path of the SQLite database, `NAME.db`, in which Quorate [keeps a"
+                    + " backup](backup.md#dumping-sqlite3datafile). A single node writes its journal to"
+                    + " `NAME-log.db` beside it. With `:memory:`, the node stores nothing on disk, unless an earlier"
+                    + " release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
             .requiresRestart()

@@ -14,7 +14,7 @@ public final class DrillKeys {
 
     public static final Key<String> TABLE = AREA.text("DrillTable", "quorate.drill")
             .from(Origin.QUORATE)
-            .doc("Table for the canary writer of a [drill](drills.md), as `schema.table`; created if missing."
+            .doc("Table for the canary writer of a [drill](jobs.md#drills), as `schema.table`; created if missing."
                     + " Quorate's account needs CREATE, SELECT, INSERT and DELETE on it.");
 
     private DrillKeys() {}

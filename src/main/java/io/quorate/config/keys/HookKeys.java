@@ -52,7 +52,7 @@ public final class HookKeys {
 
     public static final Key<List<?>> COPY_PROCESSES = AREA.commands("CopyProcesses")
             .from(Origin.QUORATE)
-            .doc("[Copy a donor's data](copy-hooks.md) to a server that has no clone plugin, for"
+            .doc("[Copy a donor's data](replicas.md#copy-hooks) to a server that has no clone plugin, for"
                     + " `add-replica` and `rebuild`. The default timeout is two days.");
 
     public static final Key<List<?>> RESTART_PROCESSES = AREA.commands("RestartProcesses")

@@ -65,8 +65,9 @@ public final class PublishingKeys {
             AREA.text("EtcdKeyFile").from(Origin.QUORATE).requiresRestart().doc("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
-            .doc("Host of the admin interface of a [ProxySQL](recovery/proxysql.md) that serves the only monitored"
-                    + " cluster; empty = none. For several proxies or clusters, use `Proxies`.");
+            .doc(
+                    "Host of the admin interface of a [ProxySQL](recovery/proxies.md#proxysql) that serves the only monitored"
+                            + " cluster; empty = none. For several proxies or clusters, use `Proxies`.");
     public static final Key<Integer> PROXYSQL_ADMIN_PORT =
             AREA.port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).doc("ProxySQL admin port.");
     public static final Key<String> PROXYSQL_ADMIN_USER =

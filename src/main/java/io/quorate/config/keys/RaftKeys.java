@@ -13,11 +13,8 @@ public final class RaftKeys {
     public static final Key<String> LOG_MODE = AREA.choice("LogMode", "auto", "auto", "raft", "shared", "single")
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Where Quorate logs changes to its own state. `raft` replicates the log between the nodes."
-                    + " `single` keeps the log on this node only. `shared` keeps the log in one MySQL backend"
-                    + " that all nodes use. `auto` selects `raft` if `RaftEnabled` is true. Otherwise, `auto`"
-                    + " selects `shared` if the backend is MySQL and both `FailureAgreement` and"
-                    + " `ProbeAssignment` have their defaults. In all other cases, `auto` selects `single`.");
+            .doc("Whether the node runs in a Raft cluster, alone, or with others on one MySQL backend. See"
+                    + " [how the mode is chosen](shared-backend.md#how-the-mode-is-chosen).");
     public static final Key<String> NODE_ID = AREA.text("NodeId")
             .from(Origin.QUORATE)
             .requiresRestart()
@@ -77,10 +74,8 @@ public final class RaftKeys {
             .between(0, 512)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Size limit of Quorate's key-value store in MiB, with or without Raft. The size limits for"
-                    + " metadata and history records are derived from this limit. With 0, the limit is an eighth"
-                    + " of the heap, but at most 512 MiB. If the nodes have different limits, the smallest"
-                    + " applies.");
+            .doc("Size limit of Quorate's key-value store in MiB, from which [other limits](limits.md) derive;"
+                    + " 0 = an eighth of the heap, but at most 512 MiB.");
     public static final Key<Integer> RAFT_KEEP_ENTRIES = AREA.nonNegativeInteger("RaftKeepEntries", 5_000)
             .from(Origin.QUORATE)
             .requiresRestart()

@@ -184,7 +184,7 @@ public final class RecoveryKeys {
                             + " possible. If that is not possible for an old primary, Quorate exports its errant transactions,"
                             + " [DELETES ALL ITS DATA](erasure.md#automatic-erasure) and"
                             + " [rebuilds](replicas.md) the server with a clone or with `CopyProcesses`. With `\"rewind\"`,"
-                            + " Quorate attaches the server, and first [undoes](recovery/rewind.md) the errant transactions of an old"
+                            + " Quorate attaches the server, and first [undoes](recovery/rejoin.md#rewind) the errant transactions of an old"
                             + " primary if no client saw them succeed. If they cannot be undone, Quorate rebuilds that server.");
     public static final Key<String> ERRANT_TRANSACTIONS_DIRECTORY = AREA.text("ErrantTransactionsDirectory")
             .from(Origin.QUORATE)

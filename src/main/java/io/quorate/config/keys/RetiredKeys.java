@@ -8,7 +8,7 @@ final class RetiredKeys {
 
     private static final String DROPPED = "Dropped by orchestrator long ago.";
 
-    private static final String ALWAYS_ON = "A lossless cluster always does that.";
+    private static final String ALWAYS_ON = "This is always on in a lossless cluster.";
 
     static final Area AREA = new Area("Accepted without effect");
 

@@ -100,10 +100,8 @@ public final class TopologyKeys {
                     + " not by itself cause a failover.");
     public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.nonNegativeInteger("MaxPingsPerSecond", 300)
             .from(Origin.QUORATE)
-            .doc("Maximum total rate of pings to healthy sources; 0 = no limit. If the rate would be higher,"
-                    + " Quorate lengthens the ping interval, up to 2 seconds. Even with a longer interval,"
-                    + " Quorate pings a server immediately if that server closes the connection. See"
-                    + " [pings](probe-scheduling.md#pings).");
+            .doc("Maximum total rate of [pings](probing.md#pings) to healthy sources; 0 = no limit. To stay"
+                    + " below it, Quorate lengthens the ping interval, up to 2 seconds.");
     public static final int USUAL_WRITE_PROBE_SECONDS = 2;
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
             .derivedDefault(

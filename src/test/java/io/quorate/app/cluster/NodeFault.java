@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /**
- * A fault that the node soak test injects; see docs/internals/node-soak.md.
+ * A fault that the node soak test injects; see docs/internals/soak.md#node-soak-test.
  * {@link NodeSoakCluster#endFaults} ends the faults that last for a period of time.
  */
 enum NodeFault {

@@ -94,7 +94,8 @@ record NodeSoakRoundPlan(int nodeCount, List<Injection> faults, Duration faultDu
         NodeSoakRoundPlan plan = new NodeSoakRoundPlan(nodeCount, faults, faultDuration, killsLeader);
         if (faults.stream().anyMatch(fault -> fault.leaderOffset() >= plan.nodeCount()) || !plan.isSurvivable()) {
             throw new IllegalArgumentException(
-                    script + " names an unknown node or an unsupported mix of faults; see docs/internals/node-soak.md");
+                    script
+                            + " names an unknown node or an unsupported mix of faults; see docs/internals/soak.md#node-soak-test");
         }
         return plan;
     }

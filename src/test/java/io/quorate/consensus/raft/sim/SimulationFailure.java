@@ -8,7 +8,7 @@ final class SimulationFailure extends RuntimeException {
     private final String invariant;
 
     /**
-     * @param invariant the invariant's name, as in docs/internals/raft-testing.md
+     * @param invariant the invariant's name; see docs/internals/raft-testing.md
      * @param detail what was observed
      */
     SimulationFailure(String invariant, String detail) {
