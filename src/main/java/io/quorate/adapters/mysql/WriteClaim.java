@@ -41,7 +41,7 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
     }
 
     public WriteClaim asFence() {
-        return new WriteClaim(Kind.FENCE, holder, lease, Optional::empty);
+        return needsAdmission() ? new WriteClaim(Kind.FENCE, holder, lease, Optional::empty) : this;
     }
 
     Optional<String> rejectionReason() {

@@ -85,6 +85,13 @@ class WriterSessionsTest {
     }
 
     @Test
+    void theSecondConnectionOfAnIsolationFenceNeedsNoAdmissionEither() {
+        assertThat(WriteClaim.withoutLeader("isolation").asFence().needsAdmission())
+                .isFalse();
+        assertThat(TestClaims.CLAIM.asFence().needsAdmission()).isTrue();
+    }
+
+    @Test
     void aServerCostsOneQueryInEachEpoch() {
         assertThat(List.of(sweep(), sweep())).containsOnly(true);
         epoch = OptionalLong.of(2);

@@ -9,21 +9,20 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.operations.executor.ForcedReadOnly;
 import io.quorate.control.act.operations.executor.LeaderLease;
-import io.quorate.control.act.operations.executor.LostCallWatch;
 import io.quorate.control.act.operations.plan.EventHandover;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceAttempts.Result;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
-import io.quorate.model.ProbeFailure;
-import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
@@ -39,14 +38,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces or ends the fence of one server. It probes the current primary first, because an operator may have switched
+ * Decides whether to enforce or end the fence of one server, and records its status. It probes the current primary first, because an operator may have switched
  * roles since the last poll. Blocks the calling thread.
  */
 final class FenceAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceAction.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryServices services;
     private final ServerRepair.FenceRepair repair;
@@ -81,28 +79,39 @@ final class FenceAction {
                         : probeResults.computeIfAbsent(other, server -> probe(services, server)));
     }
 
+    /** The server may still be writable, or in {@code offline_mode}. */
+    static final class ChangeFailed extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final boolean isEffectUnknown;
+
+        private ChangeFailed(String reason, boolean isEffectUnknown) {
+            super(reason);
+            this.isEffectUnknown = isEffectUnknown;
+        }
+    }
+
     void run(RepairMemory memory) {
         try {
             applyWithRetry();
             memory.isFenceFailureRecorded = false;
-        } catch (ServerException e) {
+        } catch (ChangeFailed e) {
             String message = "Failed to change read_only or offline_mode on the fenced server " + key
                     + "; retrying after each probe: " + e.getMessage();
             LOG.warn("{}", message);
             if (!memory.isFenceFailureRecorded) {
                 memory.isFenceFailureRecorded = true;
-                RecordSteps.Step step = new RecordSteps.Step(services.tasks().instant(), message);
-                await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
+                recordStep(message);
             }
         }
     }
 
     /** A lost statement must not leave two servers writable until the next probe. */
-    void applyWithRetry() throws ServerException {
+    void applyWithRetry() throws ChangeFailed {
         try {
             apply();
-        } catch (ServerException e) {
-            if (e.failure().kind() != ProbeFailure.Kind.TIMEOUT && !e.isChangeUnconfirmed()) {
+        } catch (ChangeFailed e) {
+            if (!e.isEffectUnknown) {
                 throw e;
             }
             probeResults.clear();
@@ -110,21 +119,18 @@ final class FenceAction {
         }
     }
 
-    private void apply() throws ServerException {
-        if (repair instanceof ServerRepair.EnforceFence enforce) {
-            enforce(enforce.server(), enforce.wasChangedBySql());
-        } else if (repair instanceof ServerRepair.PauseWrites pause) {
-            pauseWrites(pause.server());
-        } else if (repair instanceof ServerRepair.ChangeStatus change) {
-            commitStatusChange(change.event(), change.messageSuffix());
-        } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
-            recordRejoin(rejoin.source());
-        } else if (repair instanceof ServerRepair.ReleasePrimary && isPrimaryAgain()) {
-            releaseAsPrimary();
+    private void apply() throws ChangeFailed {
+        switch (repair) {
+            case ServerRepair.EnforceFence enforce -> enforce(enforce.server(), enforce.wasChangedBySql());
+            case ServerRepair.PauseWrites pause -> pauseWrites(pause.server());
+            case ServerRepair.ChangeStatus change -> commitStatusChange(change.event(), change.messageSuffix());
+            case ServerRepair.RecordRejoin rejoin -> recordRejoin(rejoin.source());
+            case ServerRepair.ReleasePrimary _ when isPrimaryAgain() -> releaseAsPrimary();
+            case ServerRepair.ReleasePrimary _ -> {}
         }
     }
 
-    private void enforce(Instance server, boolean wasChangedBySql) throws ServerException {
+    private void enforce(Instance server, boolean wasChangedBySql) throws ChangeFailed {
         if (status.isUnresolved() && isPrimaryAgain()) {
             releaseAsPrimary();
             return;
@@ -138,14 +144,9 @@ final class FenceAction {
             // the cluster without a writable server.
             return;
         }
-        try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(key, services.tasks());
-                LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
-                ServerWriter gateway = lostCalls.watch(newWriter())) {
-            if (!isRepairStillValid()) {
-                return;
-            }
-            setReadOnly(gateway);
-            disableEvents(gateway, server);
+        if (!setReadOnly(EventHandover.disableEventsStep(server)
+                .filter(_ -> policy().promotion().movesScheduledEvents()))) {
+            return;
         }
         if (!status.isUnresolved()) {
             String message = "The former primary " + key
@@ -160,24 +161,25 @@ final class FenceAction {
                         + " and was set read-only; it stays fenced until you run rejoin or release-fence");
     }
 
-    private void setReadOnly(ServerWriter gateway) throws ServerException {
-        ForcedReadOnly.set(
-                gateway,
-                newWriter(),
-                /* superReadOnly= */ true,
-                READ_ONLY_TIMEOUT,
-                services.gateways().releasedCommits(),
-                services.tasks());
+    /** Returns false if the lease has ended or the status has changed. */
+    private boolean setReadOnly(Optional<Step> laterStep) throws ChangeFailed {
+        Plan plan = FenceAttempts.readOnlyPlan(key, FenceAttempts.READ_ONLY_TIMEOUT, laterStep);
+        Result result =
+                services.activity().fences().run(services, plan, claim(), lease.and(this::outdatedReason), _ -> {});
+        switch (result) {
+            case Result.Failed failed -> throw new ChangeFailed(failed.reason(), failed.isEffectUnknown());
+            case Result.ReadOnly(Optional<String> laterFailure) ->
+                laterFailure.ifPresent(
+                        reason -> LOG.warn("Scheduled events can still write on {}; disable them: {}", key, reason));
+            case Result.Interrupted _ -> {}
+        }
+        return result instanceof Result.ReadOnly;
     }
 
     /** If this ends between its steps, the server is read-only without the tag, and gets an ordinary fence. */
-    private void pauseWrites(Instance server) throws ServerException {
-        if (!isRepairStillValid()) {
+    private void pauseWrites(Instance server) throws ChangeFailed {
+        if (!setReadOnly(Optional.empty())) {
             return;
-        }
-        try (LostCallWatch lostCalls = new LostCallWatch(services.gateways(), services.tasks());
-                ServerWriter gateway = lostCalls.watch(newWriter())) {
-            setReadOnly(gateway);
         }
         if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
             services.tasks().sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));
@@ -193,32 +195,20 @@ final class FenceAction {
         String message =
                 key + " was set read-only until " + status.primary() + " answers, because that server may be writable";
         LOG.warn("{}", message);
-        await(services.log()
-                .propose(new RecordSteps(
-                        status.recoveryUid(),
-                        List.of(new RecordSteps.Step(services.tasks().instant(), message)))));
+        recordStep(message);
     }
 
-    /**
-     * Disables the fenced server's scheduled events. A failure is only logged, because it must not keep the fence from
-     * being recorded.
-     */
-    private void disableEvents(ServerWriter gateway, Instance server) {
-        List<ScheduledEvents.Name> events = EventHandover.eventsToDisableWhenFenced(server);
-        if (events.isEmpty() || !policy().promotion().movesScheduledEvents()) {
-            return;
-        }
-        try {
-            gateway.disableEvents(events);
-        } catch (ServerException e) {
-            LOG.warn("Scheduled events {} can still write on {}; disable them: {}", events, key, e.getMessage());
-        }
+    private void recordStep(String message) {
+        RecordSteps.Step step = new RecordSteps.Step(services.tasks().instant(), message);
+        await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
     }
 
-    private void recordRejoin(InstanceKey source) throws ServerException {
+    private void recordRejoin(InstanceKey source) throws ChangeFailed {
         if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
-            try (ServerWriter gateway = newWriter()) {
+            try (ServerWriter gateway = services.gateways().forChanges(key, claim(), FenceAttempts.READ_ONLY_TIMEOUT)) {
                 gateway.clients().setOfflineMode(false);
+            } catch (ServerException e) {
+                throw new ChangeFailed(String.valueOf(e.getMessage()), e.isChangeUnconfirmed());
             }
         }
         commitStatusChange(Event.REJOINED, " rejoined: it replicates from " + source);
@@ -263,21 +253,22 @@ final class FenceAction {
         return services.policies().of(status.primary().toString()).recovery();
     }
 
-    private ServerWriter newWriter() {
-        WriteClaim.Check isCurrent =
-                () -> isRepairStillValid() ? Optional.empty() : Optional.of("its status has changed");
-        return services.gateways()
-                .forChanges(
-                        key,
-                        new WriteClaim(WriteClaim.Kind.FENCE, status.recoveryUid(), lease, isCurrent),
-                        READ_ONLY_TIMEOUT);
+    private WriteClaim claim() {
+        return new WriteClaim(WriteClaim.Kind.FENCE, status.recoveryUid(), lease, this::outdatedReason);
+    }
+
+    private Optional<String> outdatedReason() {
+        return isStatusUnchanged() ? Optional.empty() : Optional.of("its status has changed");
     }
 
     private boolean isRepairStillValid() {
+        return lease.rejectionReason().isEmpty() && isStatusUnchanged();
+    }
+
+    private boolean isStatusUnchanged() {
         ReplicatedState state = services.log().state();
-        return lease.rejectionReason().isEmpty()
-                && (state.recoveries().serverStatuses().of(key).equals(Optional.of(status))
-                        || FormerPrimaries.statusOf(state, key).equals(Optional.of(status)));
+        return state.recoveries().serverStatuses().of(key).equals(Optional.of(status))
+                || FormerPrimaries.statusOf(state, key).equals(Optional.of(status));
     }
 
     static Optional<Instance> probe(RecoveryServices services, InstanceKey server) {

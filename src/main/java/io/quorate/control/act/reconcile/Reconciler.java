@@ -13,6 +13,7 @@ import io.quorate.control.act.reconcile.plan.FenceRules;
 import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.control.act.reconcile.plan.RepairRules.Trigger;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
+import io.quorate.control.act.recovery.run.FenceAttempts.Retry;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.observe.readmodel.ClusterView;
@@ -121,7 +122,7 @@ public final class Reconciler {
         this.activity = new NodeActivity(reconnects, services.activity());
         this.actions =
                 new RepairActions(services, reconnects, startOperation, resumeRecovery, probeNow, this::isUnreachable);
-        services.activity().fences().setRetryHandler(attempt -> actions.retryFence(attempt, this::isLeftToProber));
+        services.activity().fences().setRetryRule(this::fenceRetry);
     }
 
     public ForcedReconnects reconnects() {
@@ -309,6 +310,13 @@ public final class Reconciler {
                 memory.startTimeWhenLastReadOnly(),
                 memory.tagFirstSeenTimes(),
                 now);
+    }
+
+    private Retry fenceRetry(InstanceKey key) {
+        if (actions.isStopped()) {
+            return Retry.NEVER;
+        }
+        return isLeftToProber(key) ? Retry.LATER : Retry.NOW;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.quorate.control.act.reconcile;
 
-import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
@@ -52,7 +51,7 @@ record UnfinishedFailoverAction(
             new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), primary), lease, isUnreachable)
                     .applyWithRetry();
             return true;
-        } catch (ServerException e) {
+        } catch (FenceAction.ChangeFailed e) {
             LOG.warn(
                     "Failed to set {} read-only; fencing it: {}",
                     repair.status().key(),
@@ -85,7 +84,7 @@ record UnfinishedFailoverAction(
                 new ServerRepair.EnforceFence(fence, candidate, /* wasChangedBySql= */ false);
         try {
             new FenceAction(services, enforce, lease, isUnreachable).applyWithRetry();
-        } catch (ServerException e) {
+        } catch (FenceAction.ChangeFailed e) {
             LOG.warn(
                     "Failed to set the candidate {} read-only. If it stays writable, {} is fenced; check both servers: {}",
                     fence.key(),

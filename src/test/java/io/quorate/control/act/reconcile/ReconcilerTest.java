@@ -27,7 +27,6 @@ import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.ClusterLookup;
 import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.run.FenceAttempt;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -424,8 +423,7 @@ class ReconcilerTest {
     }
 
     private void startFailoverFence() {
-        activity.fences()
-                .start(new FenceAttempt(services(), FENCING_PLAN, LeaderLease.acquire(log), timeline::add), tasks);
+        activity.fences().start(services(), FENCING_PLAN, LeaderLease.acquire(log), timeline::add);
     }
 
     private void startWithLoweredTimeout() {

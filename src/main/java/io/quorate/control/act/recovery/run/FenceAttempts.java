@@ -1,24 +1,43 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.control.act.operations.executor.PlanExecutor;
+import io.quorate.control.act.operations.executor.PlanReport;
+import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.control.act.operations.executor.ServerWriters;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.StepOutcome;
 import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
+import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Makes a failover's first attempt to fence a server, and hands a failed attempt to the reconciler. The failover and
- * the reconciler both take a per-server lock here, so that their statements normally do not interleave. An overlap is
- * safe: each attempt only restricts the server, and never kills sessions of Quorate's account. Each Quorate node has
- * one instance of this class. Thread-safe.
+ * Runs the fences of this node: those of recoveries, of the reconciler, and of an isolated data center. Fences of one
+ * server take turns, so that their statements normally do not interleave. An overlap is safe: each attempt only
+ * restricts the server, and never kills sessions of Quorate's account. Thread-safe.
  */
 public final class FenceAttempts {
+
+    /** How long the statement of a {@link #readOnlyPlan} may wait for locks. */
+    public static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The longest wait for another task that is fencing the same server. This is several times what fencing a
@@ -27,6 +46,30 @@ public final class FenceAttempts {
      */
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(500);
 
+    /** Retries wait for no probe, because a hung server can resume, and a crashed one can restart, at any moment. */
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+    /** After this time, the reconciler alone enforces the fence, from the server's status. */
+    private static final Duration RETRY_PERIOD = Duration.ofMinutes(1);
+
+    public sealed interface Result {
+        /** @param laterFailure describes a step that failed after the server was read-only */
+        record ReadOnly(Optional<String> laterFailure) implements Result {}
+
+        /** The guard rejected a step. */
+        record Interrupted() implements Result {}
+
+        /** The server may still be writable. */
+        record Failed(String reason, boolean isEffectUnknown) implements Result {}
+    }
+
+    /** Whether a retry that is due should run. */
+    public enum Retry {
+        NOW,
+        LATER,
+        NEVER
+    }
+
     /** The exclusive right to fence a server. Closing the lock lets the next task proceed. */
     public interface FenceLock extends AutoCloseable {
         @Override
@@ -34,36 +77,120 @@ public final class FenceAttempts {
     }
 
     private final Map<InstanceKey, CompletableFuture<Boolean>> releaseOfLatestLockByServer = new ConcurrentHashMap<>();
-    private volatile Consumer<FenceAttempt> retryHandler = attempt -> {};
+    private volatile Function<InstanceKey, Retry> retryRule = _ -> Retry.NEVER;
 
     /** The timeline message that explains why {@link #fenceCandidate} is called. */
     public static String candidateFenceMessage(InstanceKey candidate) {
         return candidate + " became unreachable during promotion and may be writable; fencing it";
     }
 
-    /** Sets the callback that receives failed attempts and retries them. The callback must not block. */
-    public void setRetryHandler(Consumer<FenceAttempt> reconciler) {
-        retryHandler = reconciler;
+    /** Sets {@code super_read_only} even if commits are waiting for semi-sync, and then runs the later step. */
+    public static Plan readOnlyPlan(InstanceKey key, Duration timeout, Optional<Step> laterStep) {
+        Step fence = new Step.SetReadOnly(
+                key, /* readOnly= */ true, /* superReadOnly= */ true, timeout, /* isForced= */ true);
+        List<Step> steps = Stream.concat(Stream.of(fence), laterStep.stream()).toList();
+        return Plan.of(Stage.of(
+                "Set " + key + " read-only", new ServerSteps(key, ServerSteps.FailurePolicy.REPORT_ONLY, steps)));
     }
 
-    /** Runs the plan in the background, so that a hung server cannot delay the recovery. */
-    public void fence(RecoveryContext context, Plan fencingPlan) {
-        if (!fencingPlan.isEmpty()) {
-            start(new FenceAttempt(context.services(), fencingPlan, context.lease(), context::record), context.tasks());
+    public void setRetryRule(Function<InstanceKey, Retry> rule) {
+        retryRule = rule;
+    }
+
+    /**
+     * Makes one attempt, and blocks until it has ended.
+     *
+     * @param plan changes exactly one server
+     * @param timeline receives each step that succeeds
+     */
+    public Result run(
+            RecoveryServices services, Plan plan, WriteClaim claim, StepGuard guard, Consumer<String> timeline) {
+        PlanReport report;
+        try (FenceLock _ = acquireLock(serverOf(plan), services.tasks());
+                ServerWriters writers = new ServerWriters(services.gateways(), services.tasks(), claim)) {
+            report = new PlanExecutor(writers, services.tasks()).run(plan, guard, step -> {
+                if (step.outcome().isSuccessful()) {
+                    timeline.accept(step.describe());
+                }
+            });
+        }
+        if (report.guardRejection().isPresent()) {
+            return new Result.Interrupted();
+        }
+        ServerStepsReport steps = report.servers().getFirst();
+        if (steps.hasCompleted(Step.SetReadOnly.class)) {
+            return new Result.ReadOnly(steps.failure().map(_ -> steps.describeState()));
+        }
+        boolean isEffectUnknown = steps.failure().orElseThrow().outcome() instanceof StepOutcome.Failed failed
+                && failed.isEffectUnknown();
+        return new Result.Failed(steps.describeState(), isEffectUnknown);
+    }
+
+    /**
+     * Runs the plan in the background, so that a hung server cannot delay the recovery. The retries outlast the recovery.
+     * A host that stays unreachable can only be fenced by a hook.
+     */
+    public void fence(RecoveryContext context, Plan plan) {
+        if (!plan.isEmpty()) {
+            start(context.services(), plan, context.lease(), context::record);
         }
     }
 
-    /** Makes the first attempt in the background. */
-    public void start(FenceAttempt attempt, Tasks tasks) {
+    public void start(RecoveryServices services, Plan plan, StepGuard lease, Consumer<String> timeline) {
+        BooleanSupplier attempt = recoveryAttempt(services, plan, lease, timeline);
         try {
-            tasks.execute(() -> {
-                if (!attempt.run()) {
-                    retryHandler.accept(attempt);
+            services.tasks().execute(() -> {
+                if (!attempt.getAsBoolean()) {
+                    retry(attempt, serverOf(plan), services.tasks());
                 }
             });
         } catch (RejectedExecutionException nodeIsStopping) {
             // The fence is already committed, so the next leader enforces it.
         }
+    }
+
+    private void retry(BooleanSupplier attempt, InstanceKey server, Tasks tasks) {
+        tasks.schedule(RETRY_INTERVAL, () -> {
+            Retry retry = retryRule.apply(server);
+            if (retry == Retry.LATER || (retry == Retry.NOW && !attempt.getAsBoolean())) {
+                retry(attempt, server, tasks);
+            }
+        });
+    }
+
+    /** The attempt returns false if it should be repeated. It stops once the server has rejoined, is released or is promoted again. */
+    BooleanSupplier recoveryAttempt(RecoveryServices services, Plan plan, StepGuard lease, Consumer<String> timeline) {
+        InstanceKey server = serverOf(plan);
+        boolean hadStatus = hasUnresolvedStatus(services, server);
+        StepGuard isWanted = () -> hadStatus && !hasUnresolvedStatus(services, server)
+                ? Optional.of(server + " is no longer fenced")
+                : Optional.empty();
+        WriteClaim claim = new WriteClaim(WriteClaim.Kind.FENCE, "fence", lease, isWanted);
+        Instant deadline = services.tasks().instant().plus(RETRY_PERIOD);
+        return () -> {
+            switch (run(services, plan, claim, lease.and(isWanted), timeline)) {
+                case Result.Failed _
+                when !services.tasks().instant().isAfter(deadline) -> {
+                    return false;
+                }
+                case Result.Failed failed -> timeline.accept("failed to set the server read-only: " + failed.reason());
+                case Result.ReadOnly(Optional<String> laterFailure) ->
+                    laterFailure.ifPresent(
+                            reason -> timeline.accept("the server is read-only, but not fully fenced: " + reason));
+                // A node that has lost its leadership cannot write to the timeline.
+                case Result.Interrupted _ -> {}
+            }
+            return true;
+        };
+    }
+
+    private static boolean hasUnresolvedStatus(RecoveryServices services, InstanceKey server) {
+        ServerStatuses statuses = services.log().state().recoveries().serverStatuses();
+        return statuses.of(server).filter(ServerStatus::isUnresolved).isPresent();
+    }
+
+    private static InstanceKey serverOf(Plan plan) {
+        return plan.servers().iterator().next();
     }
 
     /**

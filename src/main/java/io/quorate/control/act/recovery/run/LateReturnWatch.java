@@ -3,9 +3,6 @@ package io.quorate.control.act.recovery.run;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.ServerSteps;
-import io.quorate.control.act.operations.plan.Stage;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,14 +40,7 @@ public final class LateReturnWatch implements AutoCloseable {
     /** Watches the primary that a takeover has demoted. */
     public static LateReturnWatch afterDemotion(RecoveryContext context) {
         InstanceKey key = context.request().failure().key();
-        Step fence = new Step.SetReadOnly(
-                key, /* readOnly= */ true, /* superReadOnly= */ true, PROBE_TIMEOUT, /* isForced= */ true);
-        return start(
-                context,
-                () -> true,
-                Plan.of(Stage.of(
-                        "Set " + key + " read-only again",
-                        ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, fence))));
+        return start(context, () -> true, FenceAttempts.readOnlyPlan(key, PROBE_TIMEOUT, Optional.empty()));
     }
 
     public static LateReturnWatch start(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {
@@ -67,7 +57,11 @@ public final class LateReturnWatch implements AutoCloseable {
             if (isOldPrimaryWritable() && tryBeginFenceAttempt()) {
                 context.record("the primary came back too late: " + oldPrimaryKey + " is reachable again");
                 // A failed attempt is repeated by the next check.
-                var _ = new FenceAttempt(context.services(), setReadOnlyPlan, context.lease(), context::record).run();
+                RecoveryServices services = context.services();
+                var _ = services.activity()
+                        .fences()
+                        .recoveryAttempt(services, setReadOnlyPlan, context.lease(), context::record)
+                        .getAsBoolean();
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check whether {} is back; retrying", oldPrimaryKey, e);

@@ -2,14 +2,16 @@ package io.quorate.control.diagnose.supervision.isolation;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.operations.executor.ForcedReadOnly;
+import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.reconcile.plan.IsolationFence;
+import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceAttempts.Result;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -43,7 +45,6 @@ public final class IsolationGuard {
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
     private static final int PING_ATTEMPTS = 2;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * If a replica was already refusing connections this long before the quorum was lost, it counts as down. Its
@@ -186,8 +187,7 @@ public final class IsolationGuard {
     private void fence(Member member) {
         InstanceKey key = member.key();
         Instance lastKnownInstance = member.instance().orElseThrow();
-        WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
-        try (ServerWriter server = services.gateways().forChanges(key, claim, READ_ONLY_TIMEOUT)) {
+        try (ServerGateway server = services.gateways().withTimeout(key, FenceAttempts.READ_ONLY_TIMEOUT)) {
             // Read only the status: a full probe could hang on the binary log while commits wait for semi-sync.
             ReplicationStatus status = server.readStatus();
             if (!status.isReadOnly()) {
@@ -203,22 +203,16 @@ public final class IsolationGuard {
                 if (!begunFences.all().containsKey(key) || interruptedFences.remove(key) != null) {
                     begunFences.put(key, new BegunFence(services.tasks().instant(), status.isSemiSyncSource()));
                 }
-                setReadOnly(server, claim);
-                LOG.warn(
-                        "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
-                        key,
-                        dataCenter);
+                if (!setReadOnly(key)) {
+                    return;
+                }
             }
             BegunFence begun = begunFences.all().get(key);
             if (begun != null && !interruptedFences.containsKey(key)) {
                 recordFence(server, begun);
             }
         } catch (ServerException e) {
-            LOG.warn(
-                    "Data center {} is isolated, and {} may still accept writes; retrying: {}",
-                    dataCenter,
-                    key,
-                    e.getMessage());
+            logFailure(key, String.valueOf(e.getMessage()));
         }
     }
 
@@ -242,7 +236,7 @@ public final class IsolationGuard {
                 if (begun.equals(interruptedFences.get(key)) && age.compareTo(PendingUndo.TIME_LIMIT) < 0) {
                     if (server.readStatus().isReadOnly() && server.uptime().compareTo(age) >= 0) {
                         recordFence(server, begun);
-                    } else if (age.compareTo(READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
+                    } else if (age.compareTo(FenceAttempts.READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
                         // The earlier process's statement may still be waiting for a lock.
                         return;
                     }
@@ -257,23 +251,24 @@ public final class IsolationGuard {
         });
     }
 
-    /** Reads the server if the reply is lost. An unrecorded fence would stay in place after the Raft quorum returns. */
-    private void setReadOnly(ServerWriter server, WriteClaim claim) throws ServerException {
-        long startedAt = services.tasks().nanoTime();
-        try {
-            ForcedReadOnly.set(
-                    server,
-                    services.gateways().forChanges(server.key(), claim),
-                    /* superReadOnly= */ true,
-                    READ_ONLY_TIMEOUT,
-                    services.gateways().releasedCommits(),
-                    services.tasks());
-        } catch (ServerException e) {
-            if (!server.readStatus().isReadOnly()
-                    || server.uptime().toNanos() < services.tasks().nanoTime() - startedAt) {
-                throw e;
-            }
+    /** If the result stays unknown, the next check finds the server read-only and records the fence that has begun. */
+    private boolean setReadOnly(InstanceKey key) {
+        Plan plan = FenceAttempts.readOnlyPlan(key, FenceAttempts.READ_ONLY_TIMEOUT, Optional.empty());
+        WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
+        Result result = services.activity().fences().run(services, plan, claim, StepGuard.ALLOW_ALL, _ -> {});
+        if (result instanceof Result.Failed failed) {
+            logFailure(key, failed.reason());
+            return false;
         }
+        LOG.warn(
+                "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
+                key,
+                dataCenter);
+        return true;
+    }
+
+    private void logFailure(InstanceKey key, String reason) {
+        LOG.warn("Data center {} is isolated, and {} may still accept writes; retrying: {}", dataCenter, key, reason);
     }
 
     private void commitFence(InstanceKey key, IsolationFence fence) {
