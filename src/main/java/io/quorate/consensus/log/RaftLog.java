@@ -90,7 +90,7 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
                     + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
         }
-        Set<NodeId> outdatedNodes = node.refusedPeers();
+        Set<NodeId> outdatedNodes = refusedPeers();
         if (!outdatedNodes.isEmpty()
                 && state().format() < Formats.MINIMUM
                 && capabilities().mayReplicateToOutdatedNodes()) {
@@ -103,6 +103,10 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
                 : node.propose(validatedChange.encoded(), request);
         machine.keepDecoded(validatedChange, proposal);
         return translateFailures(proposal);
+    }
+
+    Set<NodeId> refusedPeers() {
+        return node.refusedPeers();
     }
 
     private static Instant now() {

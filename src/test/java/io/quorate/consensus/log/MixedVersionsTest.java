@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -23,6 +24,7 @@ import io.quorate.demo.sandbox.FreePort;
 import io.quorate.model.RecoveryStep;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,27 +52,16 @@ class MixedVersionsTest {
     @TempDir
     private Path folder;
 
+    private final int port = FreePort.allocate();
     private RaftLog log;
     private ActorSystem<Void> system;
 
     @BeforeEach
     void start() throws IOException {
-        int port = FreePort.allocate();
         RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port))
                 .withVersion("0.1.0");
         log = new RaftLog(settings, StoreQuota.configured(1));
-        String file = folder.resolve("log.db").toString();
-        Config config = ConfigFactory.parseMap(Map.of(
-                        "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
-                .withFallback(AkkaSettings.of(settings))
-                .withFallback(ConfigFactory.load());
-        system = ActorSystem.create(
-                Behaviors.setup(context -> {
-                    context.spawn(log.behavior(), RaftNode.NAME);
-                    return Behaviors.empty();
-                }),
-                AkkaSettings.SYSTEM,
-                config);
+        system = spawn(log.behavior(), settings);
         CompletableFuture<Void> elected = new CompletableFuture<>();
         log.onLeadership(leadership -> {
             if (leadership.isLeader()) {
@@ -80,6 +72,21 @@ class MixedVersionsTest {
         if (!log.leadership().isLeader()) {
             await(elected);
         }
+    }
+
+    private ActorSystem<Void> spawn(Behavior<Void> node, RaftNodeSettings settings) {
+        String file = folder.resolve(settings.bindPort() + ".db").toString();
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
+                .withFallback(AkkaSettings.of(settings))
+                .withFallback(ConfigFactory.load());
+        return ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(node, RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                config);
     }
 
     @AfterEach
@@ -107,6 +114,37 @@ class MixedVersionsTest {
         await(log.remove("old"));
 
         assertThat(log.supports(Formats.CURRENT)).isTrue();
+    }
+
+    @Test
+    void aRunningOutdatedMemberGetsNoEntriesFromThisNodeOrThroughAnother() {
+        int oldPort = FreePort.allocate();
+        String oldAddress = "127.0.0.1:" + oldPort;
+        RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults(
+                        "127.0.0.1", oldPort, List.of("127.0.0.1:" + port, oldAddress))
+                .withCapabilities(Map.of(Capabilities.FORMAT_LABEL, "6"));
+        RaftNode<ReplicatedState> old = new RaftNode<>(settings, new ReplicatedStateMachine());
+        await(log.add(oldAddress, oldAddress, Map.of()));
+        ActorSystem<Void> oldSystem = spawn(old.behavior(), settings);
+        try {
+            await(log.add("previous", "127.0.0.1:" + FreePort.allocate(), Map.of(Capabilities.FORMAT_LABEL, "7")));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> log.refusedPeers().contains(settings.node()));
+            assertThatThrownBy(() -> await(log.propose(FORMAT_1_CHANGE)))
+                    .hasCauseInstanceOf(LogUnavailable.class)
+                    .hasMessageContainingAll(oldAddress, Formats.UPGRADE_REMEDY);
+
+            await(log.remove("previous"));
+
+            assertThat(await(log.propose(FORMAT_1_CHANGE))).matches(Outcome::isDone);
+            assertThat(log.state().format()).isEqualTo(Formats.MINIMUM);
+            await(old.ready());
+            assertThat(old.raftState().orElseThrow().log().lastIndex()).isZero();
+        } finally {
+            oldSystem.terminate();
+            await(oldSystem.getWhenTerminated());
+        }
     }
 
     @Test
