@@ -10,6 +10,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.model.Annotations;
+import io.quorate.model.RecordEntry;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +171,32 @@ class LayersTest {
                     .importPackages("io.quorate");
         });
         assertThat(classes).isNotEmpty();
+    }
+
+    /** Tags are text for people and for older nodes. Decisions read the typed record. */
+    @Test
+    void noDecisionReadsOrWritesATag() {
+        Set<String> tagAccessors = Set.of("storedTags", "tagsOf", "forOlderNodes");
+        assertThat(classes.stream()
+                        .filter(type -> Set.of("model", "control", "health").contains(topLevelPackage(type)))
+                        .filter(type -> !type.isEquivalentTo(Annotations.class))
+                        // It keeps the fences that it could not commit in a file, in the form of the tag.
+                        .filter(type -> !type.getSimpleName().equals("IsolationGuard"))
+                        .flatMap(type -> type.getAccessesFromSelf().stream()))
+                .isNotEmpty()
+                .noneMatch(access -> tagAccessors.contains(access.getName())
+                        || access.getTargetOwner().getPackageName().equals(ReservedTags.class.getPackageName())
+                        || access.getTargetOwner().isEquivalentTo(MetadataChange.PutTag.class)
+                        || access.getTargetOwner().isEquivalentTo(MetadataChange.DeleteTag.class));
+    }
+
+    @Test
+    void everyKindOfEntryHasATag() {
+        assertThat(classes.get(RecordEntry.class).getAllSubclasses())
+                .map(JavaClass::getName)
+                .hasSameElementsAs(ReservedTags.rows().stream()
+                        .map(row -> row.type().getName())
+                        .toList());
     }
 
     @Test

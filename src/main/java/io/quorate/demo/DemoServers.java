@@ -1,5 +1,6 @@
 package io.quorate.demo;
 
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.demo.sandbox.Sandbox;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
@@ -34,7 +35,9 @@ final class DemoServers {
                 "semi-sync was not set up on " + primary.key(),
                 () -> nodes.awaitLeader()
                         .get(path)
-                        .flatMap(tag -> Acknowledgers.parse(tag.path("value").asText()))
+                        .flatMap(tag -> TagText.parse(
+                                Acknowledgers.TAG, tag.path("value").asText()))
+                        .map(Acknowledgers.class::cast)
                         .filter(stored ->
                                 stored.isGuaranteed() && stored.servers().size() > stored.count()));
         return acknowledgers.servers().stream().map(InstanceKey::toString).collect(Collectors.joining(" or "));

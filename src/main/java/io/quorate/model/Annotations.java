@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param clusterDowntime the cluster's latest downtime, which may have ended
  * @param maintenance the latest maintenance, which may have ended
  * @param registeredRule a registered promotion rule that has not expired
+ * @param storedTags the operators' tags, and those of Quorate's that are still stored as text. Decisions read {@code record}
  * @param advertisedHost the host name that replicas should use for this server; empty to use the host of the server's
  *     key
  * @param losslessEnd present for a failed lossless primary that has not rejoined
@@ -25,7 +26,8 @@ public record Annotations(
         Optional<ClusterDowntime> clusterDowntime,
         Optional<Maintenance> maintenance,
         Optional<PromotionRule> registeredRule,
-        SortedMap<String, String> tags,
+        SortedMap<String, String> storedTags,
+        ServerRecord record,
         String advertisedHost,
         Optional<LosslessEnd> losslessEnd,
         boolean mayReissueGtids) {
@@ -36,42 +38,24 @@ public record Annotations(
             Optional.empty(),
             Optional.empty(),
             new TreeMap<>(),
+            ServerRecord.EMPTY,
             "",
-            Optional.empty());
+            Optional.empty(),
+            /* mayReissueGtids= */ false);
 
     public Annotations {
-        tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
+        storedTags = Collections.unmodifiableSortedMap(new TreeMap<>(storedTags));
     }
 
-    /** For a server without discarded GTIDs. */
-    public Annotations(
-            Optional<Downtime> downtime,
-            Optional<ClusterDowntime> clusterDowntime,
-            Optional<Maintenance> maintenance,
-            Optional<PromotionRule> registeredRule,
-            SortedMap<String, String> tags,
-            String advertisedHost,
-            Optional<LosslessEnd> losslessEnd) {
-        this(
-                downtime,
-                clusterDowntime,
-                maintenance,
-                registeredRule,
-                tags,
-                advertisedHost,
-                losslessEnd,
-                /* mayReissueGtids= */ false);
-    }
-
-    /** @param value empty to remove the tag */
-    public Annotations withTag(String name, Optional<String> value) {
-        SortedMap<String, String> changed = new TreeMap<>(tags);
-        changed.compute(name, (key, oldValue) -> value.orElse(null));
+    /** @param entry empty to remove the entry */
+    public <T extends RecordEntry> Annotations with(Class<T> type, Optional<T> entry) {
+        ServerRecord changed = entry.map(record::with).orElseGet(() -> record.without(type));
         return new Annotations(
                 downtime,
                 clusterDowntime,
                 maintenance,
                 registeredRule,
+                storedTags,
                 changed,
                 advertisedHost,
                 losslessEnd,

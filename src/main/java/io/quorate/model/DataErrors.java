@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.model.RecordEntry.DataError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,12 +10,9 @@ import java.util.stream.Stream;
 
 /**
  * The applier errors which show that a replica's data differs from its source's. Skipping the transaction clears the
- * error and completes the GTID set, but leaves the difference, so a tag records the error.
+ * error and completes the GTID set, but leaves the difference, so a {@link DataError} records it.
  */
 public final class DataErrors {
-
-    /** The value is the error's number. */
-    public static final String TAG = "data-error";
 
     private static final Set<Integer> NUMBERS = Stream.of(
                     // A row is missing, or already exists.
@@ -45,9 +43,9 @@ public final class DataErrors {
 
     /**
      * The replica and the servers below it, which never receive a transaction that the replica skips. Omits the servers
-     * that already have the tag, and the side of the replica's co-primary, where the transaction came from.
+     * that already have the entry, and the side of the replica's co-primary, where the transaction came from.
      */
-    public static List<InstanceKey> serversToTag(InstanceKey replica, Topology topology) {
+    public static List<InstanceKey> serversToMark(InstanceKey replica, Topology topology) {
         List<Member> affected =
                 new ArrayList<>(topology.member(replica).stream().toList());
         for (int i = 0; i < affected.size(); i++) {
@@ -57,15 +55,17 @@ public final class DataErrors {
                     .forEach(affected::add);
         }
         return affected.stream()
-                .filter(server -> !server.annotations().tags().containsKey(TAG))
+                .filter(server -> !server.record().has(DataError.class))
                 .map(Member::key)
                 .toList();
     }
 
-    /** A sentence about the recorded error that starts with the subject; empty if the server has no tag. */
+    /** A sentence about the recorded error that starts with the subject; empty if there is none. */
     public static Optional<String> describe(Member server, String subject) {
-        return Optional.ofNullable(server.annotations().tags().get(TAG))
-                .map(number -> subject
-                        + " may have missing or wrong rows, because replication to it has failed with error " + number);
+        return server.record()
+                .get(DataError.class)
+                .map(error ->
+                        subject + " may have missing or wrong rows, because replication to it has failed with error "
+                                + error.number());
     }
 }

@@ -1,26 +1,67 @@
 package io.quorate.model;
 
+import io.quorate.model.gtid.GtidSet;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds replicas that lack rows although their GTID set looks complete. A replication or binlog filter drops rows but
- * keeps the transaction's GTID, on the filtered server and on every server that replicates from it. Skipped
- * transactions are the other cause; see {@link ReplicationGap}.
+ * The record that a replica lacks rows although its GTID set looks complete. It is stored because removing the cause does not bring
+ * the rows back. A replication or binlog filter drops rows but keeps the transaction's GTID, on the filtered server and on every
+ * server that replicates from it. Skipped transactions are the other cause; see {@link ReplicationGap}.
+ *
+ * @param missing the transactions of a gap; empty if they are unknown, so that only an operator can remove the entry
+ * @param note an operator's text
  */
-public final class IncompleteData {
+public record IncompleteData(Cause cause, Optional<GtidSet> missing, String note) implements RecordEntry {
 
-    /**
-     * The name of the tag that marks a server which once had a filter or a gap. The tag is needed because removing the
-     * cause does not bring the missing rows back.
-     */
-    public static final String TAG = ReplicationGap.TAG;
+    public static final String TAG = "incomplete-data";
 
-    /** The value of the tag for a server on which a filter was seen. */
-    public static final String FILTERED = "filtered";
+    /** A larger set is not stored. */
+    private static final int MAX_GTIDS_LENGTH = 196;
 
-    private IncompleteData() {}
+    /** The constant names are stored. */
+    public enum Cause {
+        GAP,
+        DIVERGED,
+        UNSYNCED,
+        FILTERED,
+        OPERATOR
+    }
+
+    public static IncompleteData of(Cause cause) {
+        return new IncompleteData(cause, Optional.empty(), "");
+    }
+
+    public static IncompleteData of(ReplicationGap gap) {
+        return switch (gap.kind()) {
+            case DIVERGED -> of(Cause.DIVERGED);
+            case UNSYNCED -> of(Cause.UNSYNCED);
+            default ->
+                new IncompleteData(
+                        Cause.GAP,
+                        Optional.of(gap.missing())
+                                .filter(gtids ->
+                                        !gtids.isEmpty() && gtids.toLine().length() <= MAX_GTIDS_LENGTH),
+                        "");
+        };
+    }
+
+    /** Empty if the cause is a filter or an operator's mark. */
+    public Optional<ReplicationGap> gap() {
+        return switch (cause) {
+            case GAP ->
+                Optional.of(missing.map(gtids -> new ReplicationGap(ReplicationGap.Kind.SKIPPED, gtids))
+                        .orElseGet(ReplicationGap::withUnknownTransactions));
+            case DIVERGED -> Optional.of(ReplicationGap.diverged());
+            case UNSYNCED -> Optional.of(ReplicationGap.unsynced());
+            case FILTERED, OPERATOR -> Optional.empty();
+        };
+    }
+
+    public static Optional<ReplicationGap> recordedGap(Member server) {
+        return server.record().get(IncompleteData.class).flatMap(IncompleteData::gap);
+    }
 
     /** Why the tables or the binary log of the replica may lack rows of the source; empty when no reason is known. */
     public static Optional<String> describeMissingRows(Member replica, Member source, Topology topology) {
@@ -46,34 +87,33 @@ public final class IncompleteData {
      * the reasons that {@code AllowFilteredPromotion} tolerates.
      */
     public static Optional<String> describeFilteredRows(Member replica, Member source, Topology topology) {
-        // The tag means that the replica lacks some of the primary's rows. Ignore it if the source is an intermediate
-        // source with the same tag, because that source may lack the same rows.
-        Optional<String> tag = Optional.ofNullable(replica.annotations().tags().get(TAG))
-                .filter(value -> ReplicationGap.fromTag(replica.annotations()).isEmpty())
-                .filter(value ->
-                        !isIntermediate(source) || !source.annotations().tags().containsKey(TAG));
+        // The entry means that the replica lacks some of the primary's rows. An intermediate source with such an entry
+        // may lack the same rows.
+        Optional<IncompleteData> recorded = replica.record()
+                .get(IncompleteData.class)
+                .filter(entry -> entry.gap().isEmpty()
+                        && !(isIntermediate(source) && source.record().has(IncompleteData.class)));
         return describeFilterBetween(replica, source, topology)
                 .or(() -> describeBinlogFilter(replica, source))
-                .or(() -> tag.map(IncompleteData::describeTag));
+                .or(() -> recorded.map(IncompleteData::describe));
     }
 
-    /** Whether the server's tag has a value that Quorate does not write. */
     public static boolean isMarkedByOperator(Member server) {
-        String value = server.annotations().tags().get(TAG);
-        return value != null
-                && !value.equals(FILTERED)
-                && ReplicationGap.fromTagValue(value).isEmpty();
+        return server.record()
+                .get(IncompleteData.class)
+                .filter(entry -> entry.cause == Cause.OPERATOR)
+                .isPresent();
     }
 
     private static boolean isIntermediate(Member source) {
         return source.depth() > 0 && !source.isCoPrimary();
     }
 
-    private static String describeTag(String value) {
-        String cause = value.equals(FILTERED)
+    private String describe() {
+        String reason = cause == Cause.FILTERED
                 ? "it had a replication or binlog filter earlier"
-                : "it is marked as " + (value.isEmpty() ? "incomplete" : "'" + value + "'");
-        return cause + "; restore its data, then remove its tag " + TAG;
+                : "it is marked as " + (note.isEmpty() ? "incomplete" : "'" + note + "'");
+        return reason + "; restore its data, then remove its tag " + TAG;
     }
 
     /** Describes a filter that currently keeps the source's rows from reaching the replica. */

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;
@@ -109,8 +110,7 @@ public record LosslessEnd(
             return Evidence.UNKNOWN;
         }
         Evidence waits = end.evidenceFor(errant, formerPrimary.observation());
-        return waits == Evidence.PROVEN
-                        && (LostTransactions.isTaggedWithReusedGtids(formerPrimary) || !end.hasNoLossOn(primary))
+        return waits == Evidence.PROVEN && (formerPrimary.record().has(ReusedGtids.class) || !end.hasNoLossOn(primary))
                 ? Evidence.UNKNOWN
                 : waits;
     }

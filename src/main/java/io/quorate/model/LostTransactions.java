@@ -1,5 +1,7 @@
 package io.quorate.model;
 
+import io.quorate.model.RecordEntry.IntactRestart;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.MariaDbGtid;
@@ -19,18 +21,6 @@ import java.util.stream.Collectors;
  * not show the loss.
  */
 public final class LostTransactions {
-
-    /**
-     * The tag set on a primary that has reused GTIDs; its value lists those that were reused by then. The finding is
-     * stored because it cannot be detected again after another restart of the primary.
-     */
-    public static final String REUSED_TAG = "reused-gtids";
-
-    /**
-     * The tag set on a primary that has restarted during its failover with every transaction that its replicas had received.
-     * Its value is the {@link BinlogStart#id()} of that restart. A failover that sets the primary read-only stores it in advance.
-     */
-    public static final String INTACT_TAG = "intact-restart";
 
     /** {@link Instance#uptime()} is rounded to seconds, by the server and by the probe. */
     private static final Duration UPTIME_TOLERANCE = Duration.ofSeconds(1);
@@ -239,14 +229,14 @@ public final class LostTransactions {
      * Returns the GTIDs that identify one transaction on a replaced primary and a different one on its successor.
      *
      * @param failedAt the start of the failover. If the replaced primary restarted after this time, the successor has
-     *     none of the transactions that the replaced primary wrote after the restart, unless {@link #INTACT_TAG} rules out a loss.
+     *     none of the transactions that the replaced primary wrote after the restart, unless an {@link IntactRestart} rules out a loss.
      */
     public static Optional<GtidSet> gtidsReusedByFormerPrimary(
             Member formerPrimary, Instance successor, Optional<Instant> failedAt) {
         Observation observation = formerPrimary.observation();
         Optional<GtidSet> observedGtids = observation
                 .instance()
-                .filter(server -> !hasReplicatedSinceStart(server) && !isTaggedAsIntact(formerPrimary))
+                .filter(server -> !hasReplicatedSinceStart(server) && !hasIntactRestart(formerPrimary))
                 .filter(server -> observation
                         .lastSeen()
                         .map(startedAt -> startedAt.plus(observation.latency()))
@@ -258,7 +248,7 @@ public final class LostTransactions {
                         .flatMap(successorExecuted -> missingAtStart(server, successorExecuted)
                                 .flatMap(lost -> reusedGtids(server, lost))
                                 .or(() -> reusedInRestartedDomains(server, successorExecuted))));
-        return reusedGtidsFromTag(formerPrimary)
+        return recordedReusedGtids(formerPrimary)
                 .map(tagged -> withLaterReuse(tagged, formerPrimary, successor))
                 .map(known -> observedGtids
                         .map(observed -> observed.getClass() == known.getClass() ? known.union(observed) : observed)
@@ -314,7 +304,7 @@ public final class LostTransactions {
     }
 
     /**
-     * The tag lists only the GTIDs that had been reused when it was set. All that the server wrote after the first of
+     * The entry lists only the GTIDs that had been reused when it was stored. All that the server wrote after the first of
      * them is new as well. A MariaDB position does not show where the reuse began.
      */
     private static GtidSet withLaterReuse(GtidSet tagged, Member formerPrimary, Instance successor) {
@@ -330,24 +320,16 @@ public final class LostTransactions {
         return tagged;
     }
 
-    /** Whether the tag is about the server's latest restart. */
-    public static boolean isTaggedAsIntact(Member server) {
-        String restart = server.annotations().tags().get(INTACT_TAG);
-        return restart != null
-                && server.instance()
-                        .flatMap(instance -> instance.gtid().binlogStart())
-                        .filter(start -> start.id().equals(restart))
-                        .isPresent();
+    /** Whether the record's {@link IntactRestart} is the server's latest restart. */
+    public static boolean hasIntactRestart(Member server) {
+        return server.instance()
+                .flatMap(instance -> instance.gtid().binlogStart())
+                .filter(start -> server.record().entries().contains(new IntactRestart(start.id())))
+                .isPresent();
     }
 
-    public static boolean isTaggedWithReusedGtids(Member server) {
-        return server.annotations().tags().containsKey(REUSED_TAG);
-    }
-
-    public static Optional<GtidSet> reusedGtidsFromTag(Member server) {
-        return Optional.ofNullable(server.annotations().tags().get(REUSED_TAG))
-                .flatMap(GtidSet::tryParse)
-                .filter(set -> !set.isEmpty());
+    public static Optional<GtidSet> recordedReusedGtids(Member server) {
+        return server.record().get(ReusedGtids.class).flatMap(ReusedGtids::gtids);
     }
 
     /** The latest time at which the server can have started. */

@@ -13,6 +13,10 @@ import java.util.Optional;
  */
 public record Member(Observation observation, Annotations annotations, int depth, boolean isCoPrimary) {
 
+    public ServerRecord record() {
+        return annotations.record();
+    }
+
     public InstanceKey key() {
         return observation.key();
     }

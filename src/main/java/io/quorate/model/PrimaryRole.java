@@ -4,23 +4,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The runtime settings that belong to the role of primary, and that a server can lose in a restart. They are stored
- * in a server tag until they have been restored, so that every node knows them and an operator can discard them by
- * removing the tag.
+ * until they have been restored, so that every node knows them and an operator can discard them by
+ * removing their tag.
  *
  * @param semiSync the source-side semi-sync settings; empty if semi-sync was off
  * @param runsEvents whether the event scheduler was executing events. The events need not be listed, because the status
  *     of each event survives a restart.
  */
-public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvents) {
+public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvents) implements RecordEntry {
 
     public static final String TAG = "role-before-restart";
-
-    private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
 
     /**
      * Returns the role according to the server's last known state; empty if the server was not a primary, or used
@@ -51,12 +47,11 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                 .flatMap(server -> recordedIn(lastKnown).filter(role -> !role.isRestoredOn(server)));
     }
 
-    /** Returns the role stored in the member's tag; empty if there is no such tag or the member is now a replica. */
+    /** Returns the role in the member's record; empty if there is none, or the member is now a replica. */
     public static Optional<PrimaryRole> pendingRestore(Member member) {
-        return Optional.ofNullable(member.annotations().tags().get(TAG))
-                .filter(tagValue ->
-                        member.instance().filter(Instance::isReplica).isEmpty())
-                .flatMap(PrimaryRole::parse);
+        return member.record()
+                .get(PrimaryRole.class)
+                .filter(_ -> member.instance().filter(Instance::isReplica).isEmpty());
     }
 
     /** The member's last probe result, with any semi-sync settings that it lost in a restart filled back in. */
@@ -94,25 +89,6 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                         current.priority(),
                         requiredSettings.isLossless())))
                 .orElse(server);
-    }
-
-    /** Empty for a value that {@link #toTag} did not write. */
-    public static Optional<PrimaryRole> parse(String text) {
-        Matcher matcher = TAG_VALUE_PATTERN.matcher(text);
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
-        Optional<SemiSyncSettings> semiSync = SemiSyncSettings.parse(matcher.group(1));
-        return semiSync.isPresent() || matcher.group(1).equals("off")
-                ? Optional.of(new PrimaryRole(semiSync, matcher.group(2).equals("on")))
-                : Optional.empty();
-    }
-
-    /** The value of {@link #TAG}. It is stored, so its form must not change. */
-    public String toTag() {
-        return "semi-sync:"
-                + semiSync.map(SemiSyncSettings::toTag).orElse("off")
-                + ";events:" + (runsEvents ? "on" : "off");
     }
 
     /**

@@ -1,12 +1,9 @@
 package io.quorate.model;
 
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * How far the automatic repair of a replica has got. It is stored in a tag, so that the limit on attempts survives a
+ * How far the automatic repair of a replica has got. It is stored, so that the limit on attempts survives a
  * leader change and every node can report it.
  *
  * @param attempts the attempts that have not had a lasting effect
@@ -15,17 +12,13 @@ import java.util.regex.Pattern;
  * @param reason why the repair waits or has failed
  */
 public record RepairProgress(
-        Problem problem, State state, int attempts, String position, boolean mayHaveStoppedThreads, String reason) {
+        Problem problem, State state, int attempts, String position, boolean mayHaveStoppedThreads, String reason)
+        implements RecordEntry {
 
     public static final String TAG = "replication-repair";
 
     /** A refusal can list GTID sets of any length. */
     private static final int MAX_REASON_LENGTH = 500;
-
-    private static final Pattern FORMAT = Pattern.compile(
-            "problem=(writable|former_primary|stopped) state=(attempted|waiting|failed) attempts=(\\d{1,9})"
-                    + " position=(\\w*) stopped-by-repair=(true|false) reason=(.*)",
-            Pattern.DOTALL);
 
     /** What is wrong with the replica. The constant names are stored. */
     public enum Problem {
@@ -59,30 +52,7 @@ public record RepairProgress(
     }
 
     public static Optional<RepairProgress> of(Member replica) {
-        return Optional.ofNullable(replica.annotations().tags().get(TAG)).flatMap(RepairProgress::parse);
-    }
-
-    /** Empty if the text is not a value of {@link #toTag}. */
-    public static Optional<RepairProgress> parse(String text) {
-        Matcher fields = FORMAT.matcher(text);
-        return fields.matches()
-                ? Optional.of(new RepairProgress(
-                        Problem.valueOf(fields.group(1).toUpperCase(Locale.ROOT)),
-                        State.valueOf(fields.group(2).toUpperCase(Locale.ROOT)),
-                        Integer.parseInt(fields.group(3)),
-                        fields.group(4),
-                        Boolean.parseBoolean(fields.group(5)),
-                        fields.group(6)))
-                : Optional.empty();
-    }
-
-    public String toTag() {
-        return "problem=" + problem.name().toLowerCase(Locale.ROOT)
-                + " state=" + state.name().toLowerCase(Locale.ROOT)
-                + " attempts=" + attempts
-                + " position=" + position
-                + " stopped-by-repair=" + mayHaveStoppedThreads
-                + " reason=" + reason;
+        return replica.record().get(RepairProgress.class);
     }
 
     /** A value that changes whenever the server applies a transaction. */

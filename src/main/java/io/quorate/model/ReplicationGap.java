@@ -1,29 +1,16 @@
 package io.quorate.model;
 
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
-import java.util.Optional;
 
 /**
  * Transactions that a replica lacks and that further replication will not deliver. {@link ReplicationGaps} finds them.
  *
  * @param missing the missing transactions; on MariaDB only the last missing GTID of each server ID. Empty if the gap
- *     comes from a tag that does not list the transactions.
+ *     comes from a record that does not list the transactions.
  */
 public record ReplicationGap(Kind kind, GtidSet missing) {
-
-    /**
-     * The tag for a server that may lack data although its GTID set includes the transactions. The cause is a gap or a
-     * replication filter.
-     */
-    public static final String TAG = "incomplete-data";
-
-    private static final String TAG_VALUE_PREFIX = "gap";
-    private static final String DIVERGED_VALUE = "diverged";
-    private static final String UNSYNCED_VALUE = "unsynced";
-    private static final int MAX_TAG_VALUE_LENGTH = 200;
 
     /** Why the transactions do not arrive. */
     public enum Kind {
@@ -57,22 +44,23 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         String prefix = "it lacks transactions" + (missing.isEmpty() ? "" : " (" + missing.toLine() + ")");
         return switch (kind) {
             case SKIPPED ->
-                prefix + " that replication has skipped; rebuild it from a current backup, then remove its tag " + TAG;
+                prefix + " that replication has skipped; rebuild it from a current backup, then remove its tag "
+                        + IncompleteData.TAG;
             case OWN_SERVER_ID ->
                 prefix + " that carry its own server_id, which replication skips; restore it and give it a new"
-                        + " server_id before it replicates, then remove its tag " + TAG;
+                        + " server_id before it replicates, then remove its tag " + IncompleteData.TAG;
             case PURGED ->
                 prefix + " that its source has purged; point it at a server that still has them, or rebuild it";
             case UNLOGGED ->
                 "it lacks the writes that its source takes without a binary log; restart the source, rebuild the replica, then remove its tag "
-                        + TAG;
+                        + IncompleteData.TAG;
             case UNSYNCED ->
                 "it has restarted while it did not sync its commits, so a power loss may have damaged its data; rebuild"
-                        + " it, or remove its tag " + TAG + " if its host has kept running";
+                        + " it, or remove its tag " + IncompleteData.TAG + " if its host has kept running";
             case DIVERGED ->
                 "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
                         + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag "
-                        + TAG;
+                        + IncompleteData.TAG;
         };
     }
 
@@ -98,46 +86,6 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
     /** The missing GTIDs that the server had assigned itself, and so may assign again to its next local write. */
     public GtidSet reusableBy(Instance server) {
         return UnreplicatedTransactions.writtenBy(missing, server.serverUuid(), server.serverId());
-    }
-
-    /** The value of {@link #TAG} that records this gap. */
-    public String tagValue() {
-        if (kind == Kind.DIVERGED) {
-            return DIVERGED_VALUE;
-        }
-        if (kind == Kind.UNSYNCED) {
-            return UNSYNCED_VALUE;
-        }
-        String value = TAG_VALUE_PREFIX + " " + missing.toLine();
-        return missing.isEmpty() || value.length() > MAX_TAG_VALUE_LENGTH ? TAG_VALUE_PREFIX : value;
-    }
-
-    /**
-     * Returns the gap that the server's {@code incomplete-data} tag records; empty if there is no such tag or it was
-     * set for another reason.
-     */
-    public static Optional<ReplicationGap> fromTag(Annotations annotations) {
-        return Optional.ofNullable(annotations.tags().get(TAG)).flatMap(ReplicationGap::fromTagValue);
-    }
-
-    /** Like {@link #fromTag}, for the tag's value. */
-    public static Optional<ReplicationGap> fromTagValue(String value) {
-        if (DIVERGED_VALUE.equals(value)) {
-            return Optional.of(diverged());
-        }
-        if (UNSYNCED_VALUE.equals(value)) {
-            return Optional.of(unsynced());
-        }
-        if (!(value.equals(TAG_VALUE_PREFIX) || value.startsWith(TAG_VALUE_PREFIX + " "))) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_VALUE_PREFIX.length()))));
-        } catch (GtidSyntaxException e) {
-            // An operator may have written the tag as free text.
-            return Optional.of(withUnknownTransactions());
-        }
     }
 
     /**

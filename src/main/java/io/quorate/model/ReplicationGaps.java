@@ -107,7 +107,7 @@ public final class ReplicationGaps {
     }
 
     private static Optional<ReplicationGap> taggedGap(Member replica) {
-        return ReplicationGap.fromTag(replica.annotations())
+        return IncompleteData.recordedGap(replica)
                 .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty())
                 .or(() -> RelaxedSyncing.of(replica)
                         .filter(relaxed -> relaxed.isInterruptedByRestart(replica.observation()))

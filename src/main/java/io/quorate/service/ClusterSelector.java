@@ -1,6 +1,7 @@
 package io.quorate.service;
 
 import io.quorate.base.regex.UserPattern;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.ClusterFilter;
 import io.quorate.service.api.v2.ProblemCode;
@@ -114,7 +115,7 @@ public record ClusterSelector(List<String> entries, List<TagSelector> tags) {
 
     private static boolean anyServerMatches(ClusterView cluster, TagSelector tag) {
         return cluster.topology().members().stream()
-                .anyMatch(member -> tag.matches(member.annotations().tags()));
+                .anyMatch(member -> tag.matches(ReservedTags.view(member.annotations())));
     }
 
     private static Rejected noMatch(String selection) {

@@ -7,12 +7,14 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.Discard;
 import io.quorate.model.Downtime;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ReplicationGap;
+import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.ReservedStatuses;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.service.api.v2.ProblemCode;
 import java.util.Optional;
@@ -65,22 +67,27 @@ public record ReservedState(ReplicatedState state) {
                     + row.name() + "'");
         }
         // AllowFilteredPromotion tolerates every value that is not a gap, so a new value could lift the exclusion.
-        return storedValue(put.key(), row)
-                .filter(value -> !value.equals(put.value())
-                        && ReplicationGap.fromTagValue(value).isPresent())
+        return state.recordOf(put.key())
+                .get(IncompleteData.class)
+                .filter(stored -> stored.gap().isPresent())
+                .map(TagText::format)
+                .filter(value -> !value.equals(put.value()))
                 .map(value -> put.key() + " already has the tag '" + row.name() + "' with the value '" + value
                         + "', which records missing transactions; remove the tag first if you want another value");
     }
 
     private Optional<String> refusalToRemove(ReservedTags.Row row, InstanceKey server) {
         String prefix = "the tag '" + row.name() + "' cannot be removed from " + server;
-        return storedValue(server, row).flatMap(value -> switch (row.onRequest()) {
+        return state.recordOf(server).get(row.type()).flatMap(entry -> switch (row.onRequest()) {
             case REMOVE, SET_OR_REMOVE -> Optional.empty();
             case NOTHING -> Optional.of(prefix + ", because Quorate maintains that tag itself");
             case REMOVE_AFTER_JOB ->
                 state.jobRegistry()
                         .open()
-                        .filter(job -> job.clusters().stream().map(job::labelOn).anyMatch(value::equals))
+                        .filter(job -> job.clusters().stream()
+                                .map(job::labelOn)
+                                .map(PendingRestart::new)
+                                .anyMatch(entry::equals))
                         .findFirst()
                         .map(job -> prefix + " while " + job.label() + " is open; cancel the job instead");
             case REMOVE_AFTER_REWIND ->
@@ -91,10 +98,6 @@ public record ReservedState(ReplicatedState state) {
                         .map(rewind -> prefix + ", because its unfinished rewind may have undone rows; repeat"
                                 + " rejoin --rewind, or rebuild or restore the server");
         });
-    }
-
-    private Optional<String> storedValue(InstanceKey server, ReservedTags.Row row) {
-        return Optional.ofNullable(state.metadata().tags().get(server)).map(tags -> tags.get(row.name()));
     }
 
     private static Optional<String> refusalOfDowntime(String owner, String reason) {

@@ -2,12 +2,11 @@ package io.quorate.service;
 
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.api.v2.ProblemCode;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -29,14 +28,14 @@ public record Tags(FleetLookup fleet, Changes changes) {
     }
 
     public SortedMap<String, String> of(InstanceKey key) {
-        return fleet.state().metadata().tags().getOrDefault(key, Collections.emptySortedMap());
+        return fleet.state().metadata().tagsOf(key);
     }
 
     /** The tagged servers that match every selector. */
     public List<InstanceKey> matching(List<TagSelector> selectors) {
-        return fleet.state().metadata().tags().entrySet().stream()
-                .filter(entry -> selectors.stream().allMatch(selector -> selector.matches(entry.getValue())))
-                .map(Map.Entry::getKey)
+        ServerMetadata metadata = fleet.state().metadata();
+        return metadata.taggedServers().stream()
+                .filter(server -> selectors.stream().allMatch(selector -> selector.matches(metadata.tagsOf(server))))
                 .toList();
     }
 

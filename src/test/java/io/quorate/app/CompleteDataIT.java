@@ -4,6 +4,7 @@ import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.ReplicaSpec;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -45,9 +46,8 @@ class CompleteDataIT {
                 fixture.servers().awaitCaughtUp(TIMEOUT);
                 assertPredictedSuccessor(fixture, completeReplica);
                 awaitThat("the filtered replica is tagged")
-                        .until(() -> fixture.member(filteredReplica)
-                                .annotations()
-                                .tags()
+                        .until(() -> ReservedTags.view(
+                                        fixture.member(filteredReplica).annotations())
                                 .containsKey("incomplete-data"));
             } finally {
                 ignoreTables(filteredReplica, "");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.demo.sandbox.SandboxHaProxy;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -131,7 +132,8 @@ class DuplicateKeyIT {
         writeWithoutLog(replica, insert);
         fixture.primary().execute("SET SESSION binlog_format = " + binlogFormat, insert);
         awaitThat("the error is recorded")
-                .until(() -> fixture.member(replica).annotations().tags().containsKey("data-error"));
+                .until(() ->
+                        ReservedTags.view(fixture.member(replica).annotations()).containsKey("data-error"));
     }
 
     private static void writeWithoutLog(SandboxServer replica, String statement) {

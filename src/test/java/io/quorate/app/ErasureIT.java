@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -310,7 +309,7 @@ class ErasureIT {
     }
 
     private Map<String, String> tags(SandboxServer server) {
-        return fixture.node().readModel().state().metadata().tags().getOrDefault(server.key(), new TreeMap<>());
+        return fixture.node().readModel().state().metadata().tagsOf(server.key());
     }
 
     private JsonNode copy(SandboxServer server) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.app.FailingDisk.Fault;
 import io.quorate.cli.InProcessClient;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -243,10 +244,8 @@ class FailingDiskIT {
             fixture.awaitAsserted(
                     "the replicas are tagged",
                     () -> assertThat(disk.replicas)
-                            .allMatch(replica -> fixture.cluster
-                                    .member(replica)
-                                    .annotations()
-                                    .tags()
+                            .allMatch(replica -> ReservedTags.view(
+                                            fixture.cluster.member(replica).annotations())
                                     .containsKey("incomplete-data")));
             disk.primary.kill();
 

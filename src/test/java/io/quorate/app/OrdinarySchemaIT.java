@@ -3,13 +3,14 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.SandboxTopology;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.copy.PendingCopy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,9 +81,9 @@ class OrdinarySchemaIT {
 
     private static Optional<PendingCopy> lastCopy(FailoverFixture fixture, SandboxServer server) {
         return Optional.ofNullable(
-                        fixture.node().readModel().state().metadata().tags().get(server.key()))
-                .map(tags -> tags.get(PendingCopy.FINISHED_TAG))
-                .flatMap(PendingCopy::parse);
+                        TestTags.of(fixture.node().readModel().state()).get(server.key()))
+                .map(tags -> tags.get("last-copy"))
+                .flatMap(text -> TestTags.parse(PendingCopy.class, text));
     }
 
     private static void crashDuring(FailoverFixture fixture, String statement) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
@@ -118,7 +119,8 @@ class PromotionChecksIT {
 
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> fixture.member(replica).annotations().tags().isEmpty());
+                    .until(() -> ReservedTags.view(fixture.member(replica).annotations())
+                            .isEmpty());
             assertThat(replica.replication().isRunning()).isTrue();
             assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");
         }
@@ -134,7 +136,8 @@ class PromotionChecksIT {
 
             Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");
-                assertThat(fixture.member(replica).annotations().tags()).isEmpty();
+                assertThat(ReservedTags.view(fixture.member(replica).annotations()))
+                        .isEmpty();
             });
         }
     }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.ClientMain;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.demo.sandbox.FreePort;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -222,7 +223,7 @@ class ProvisioningIT {
             former.start();
         }
 
-        awaitThat("the rebuild has ended").until(() -> tags(fixture, former).containsKey(PendingCopy.FINISHED_TAG));
+        awaitThat("the rebuild has ended").until(() -> tags(fixture, former).containsKey("last-copy"));
         assertThat(commit).isCompletedExceptionally();
         assertThat(former.queryOne("SELECT text FROM app.notes")).isEmpty();
         assertThat(hosts().exports()).singleElement().satisfies(file -> {
@@ -292,22 +293,23 @@ class ProvisioningIT {
     }
 
     private static Map<String, String> tags(FailoverFixture fixture, SandboxServer server) {
-        return fixture.node().readModel().state().metadata().tags().getOrDefault(server.key(), new TreeMap<>());
+        return fixture.node().readModel().state().metadata().tagsOf(server.key());
     }
 
     private static Optional<PendingCopy> pendingCopy(FailoverFixture fixture, SandboxServer server) {
-        return PendingCopy.inTags(tags(fixture, server));
+        return TestTags.entryIn(tags(fixture, server), PendingCopy.class);
     }
 
     private static PendingCopy lastCopy(FailoverFixture fixture, SandboxServer server) {
-        return PendingCopy.parse(tags(fixture, server).getOrDefault(PendingCopy.FINISHED_TAG, ""))
+        return TestTags.entryIn(tags(fixture, server), LastCopy.class)
+                .map(LastCopy::copy)
                 .orElseThrow();
     }
 
     private static void awaitAcknowledgers(
             FailoverFixture fixture, SandboxServer primary, List<SandboxServer> replicas) {
         awaitThat(replicas + " acknowledge the commits of " + primary).untilAsserted(() -> {
-            assertThat(Acknowledgers.inTags(tags(fixture, primary)))
+            assertThat(TestTags.entryIn(tags(fixture, primary), Acknowledgers.class))
                     .contains(Acknowledgers.of(
                             replicas.stream().map(SandboxServer::key).toList(), 1));
             assertThat(fixture.member(primary)

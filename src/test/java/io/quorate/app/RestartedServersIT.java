@@ -5,6 +5,7 @@ import static io.quorate.demo.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
@@ -73,7 +74,8 @@ class RestartedServersIT {
                 SandboxTopology.awaitCaughtUp(replica, primary, TIMEOUT);
             }
             awaitThat("the primary has no tags left")
-                    .until(() -> fixture.member(primary).annotations().tags().isEmpty());
+                    .until(() -> ReservedTags.view(fixture.member(primary).annotations())
+                            .isEmpty());
         }
     }
 

@@ -11,14 +11,15 @@ import static io.quorate.demo.sandbox.ServerDistribution.MYSQL_8_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.demo.sandbox.LosslessSemiSync;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.demo.sandbox.TopologyBuilder;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReplicationGap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,8 +142,8 @@ class ReturningServersIT {
                     .until(() -> Acknowledgers.of(cluster.fixture.member(successor))
                             .filter(record -> record.servers().contains(formerPrimary.key()))
                             .isPresent());
-            assertThat(cluster.fixture.member(formerPrimary).annotations().tags())
-                    .doesNotContainKey(ReplicationGap.TAG);
+            assertThat(ReservedTags.view(cluster.fixture.member(formerPrimary).annotations()))
+                    .doesNotContainKey(IncompleteData.TAG);
         }
     }
 

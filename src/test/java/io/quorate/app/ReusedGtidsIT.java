@@ -3,6 +3,7 @@ package io.quorate.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.observe.readmodel.QuarantinedServer;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -53,8 +54,8 @@ class ReusedGtidsIT {
                 assertThat(ServerInspector.of(replica).hasRow(FIRST_NEW_ROW)).isFalse();
                 fixture.awaitDiagnosis(replica, "IncompleteReplica", "");
                 FailoverFixture.awaitThat("the server is tagged")
-                        .until(() ->
-                                fixture.member(replica).annotations().tags().containsKey("incomplete-data"));
+                        .until(() -> ReservedTags.view(fixture.member(replica).annotations())
+                                .containsKey("incomplete-data"));
             }
             awaitNotReady(fixture);
         }
@@ -71,7 +72,8 @@ class ReusedGtidsIT {
             // The tag lists only the first reused GTID, and the rebuild must save the second transaction too.
             insert(oldPrimary, FIRST_NEW_ROW, 1);
             FailoverFixture.awaitThat("the server is tagged")
-                    .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
+                    .until(() -> ReservedTags.view(fixture.member(oldPrimary).annotations())
+                            .containsKey("reused-gtids"));
             insert(oldPrimary, FIRST_NEW_ROW + 1, 1);
             gate.open();
 

@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import static io.quorate.model.ReservedTags.REPLACED_SOURCE_TAG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.demo.sandbox.SandboxException;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -72,9 +70,8 @@ class UnfinishedTakeoverIT {
                 .readModel()
                 .state()
                 .metadata()
-                .tags()
-                .getOrDefault(server.key(), Collections.emptySortedMap())
-                .containsKey(REPLACED_SOURCE_TAG);
+                .tagsOf(server.key())
+                .containsKey("replaced-source");
     }
 
     /** An open connection keeps its global privileges. */

@@ -26,7 +26,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -120,7 +119,7 @@ class DeclarationsOverHttpTest {
     }
 
     private Map<String, String> tagsOf(String host) {
-        return node.log.state().metadata().tags().getOrDefault(key(host), new TreeMap<>());
+        return node.log.state().metadata().tagsOf(key(host));
     }
 
     @Test

@@ -7,13 +7,14 @@ import akka.http.javadsl.model.HttpRequest;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.model.ReservedTags;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TestTags;
+import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.jobs.Job;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class ReservedStateTest {
     }
 
     private Map<String, String> tags() {
-        return node.log.state().metadata().tags().getOrDefault(key("db2"), new TreeMap<>());
+        return node.log.state().metadata().tagsOf(key("db2"));
     }
 
     private static HttpRequest put(String path, String body) {
@@ -89,12 +90,19 @@ class ReservedStateTest {
     void onlyTheDocumentedTagsCanBeRemoved() {
         Job job = SampleJobs.takeover("c1", "shop", key("db1")).withId(1);
         node.log.propose(new JobChange.CreateJob(job));
-        String value = job.label() + " on shop";
         for (ReservedTags.Row row : ReservedTags.rows()) {
             String name = row.name();
+            String value = row.type() == PendingRestart.class
+                    ? job.label() + " on shop"
+                    : TestTags.releasedTags(key("db2"))
+                            .filter(tag -> tag.name().equals(name))
+                            .findFirst()
+                            .orElseThrow()
+                            .value();
             for (HttpRequest request : List.of(
                     HttpRequest.GET("/api/untag/db2/3306/" + name),
-                    HttpRequest.GET("/api/untag-all/" + name + "/" + value.replace(" ", "%20")),
+                    HttpRequest.GET("/api/untag-all/" + name + "/"
+                            + value.replace(" ", "%20").replace("/", "%2F")),
                     HttpRequest.DELETE("/api/v2/instances/db2:3306/tags/" + name),
                     HttpRequest.DELETE("/api/v2/tags/" + name))) {
                 node.log.propose(new MetadataChange.PutTag(key("db2"), name, value));

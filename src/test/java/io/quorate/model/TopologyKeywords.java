@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.consensus.statemachine.tags.TestTags;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -152,7 +153,8 @@ final class TopologyKeywords {
         registerValue(
                 "tag",
                 (spec, argument) -> spec.tags.put(
-                        argument.split("=", 2)[0], argument.contains("=") ? argument.split("=", 2)[1] : "test-value"));
+                        argument.split("=", 2)[0],
+                        argument.contains("=") ? argument.split("=", 2)[1] : TestTags.anyValue(argument)));
         registerValue(
                 "set", (spec, argument) -> spec.settings.put(argument.split(":", 2)[0], argument.split(":", 2)[1]));
         registerValue(

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -163,7 +164,7 @@ final class TopologyServerSpec {
     }
 
     Annotations annotations(Instant now) {
-        return new Annotations(
+        return TestTags.annotations(
                 downtimeLeft.map(remainingTime -> new Downtime(
                         key, "tester", downtimeReason, now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
                 clusterDowntimeLeft.map(remainingTime -> new ClusterDowntime(

@@ -140,7 +140,7 @@ class CompoundFaultTest {
 
                 @Override
                 public void committed(String node, Change change, Transition transition) {
-                    if (!hasInjectedFault && change instanceof MetadataChange.PutTag) {
+                    if (!hasInjectedFault && change.forOlderNodes() instanceof MetadataChange.PutTag) {
                         hasInjectedFault = true;
                         sim.faults().pauseLeader(Duration.ofSeconds(4));
                         sim.faults()

@@ -12,20 +12,21 @@ import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.provision.AddReplica;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.users.Principal;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -109,11 +109,11 @@ class CopyTest {
     }
 
     private static Map<String, String> tags(Simulation sim, String host) {
-        return sim.state().metadata().tags().getOrDefault(sim.key(host), new TreeMap<>());
+        return sim.state().metadata().tagsOf(sim.key(host));
     }
 
     private static Optional<Phase> phase(Simulation sim, String host) {
-        return PendingCopy.inTags(tags(sim, host)).map(PendingCopy::phase);
+        return TestTags.entryIn(tags(sim, host), PendingCopy.class).map(PendingCopy::phase);
     }
 
     private static void awaitCopying(Simulation sim, String host) {
@@ -124,7 +124,7 @@ class CopyTest {
     private static void assertEndsAsReplica(Simulation sim, String host, String source) {
         sim.await("the end of the copy", () -> phase(sim, host).isEmpty());
         sim.settle();
-        assertThat(tags(sim, host)).containsKey(PendingCopy.FINISHED_TAG);
+        assertThat(tags(sim, host)).containsKey("last-copy");
         assertThat(sim.server(host).source()).contains(sim.key(source));
         assertThat(sim.server(host).isReplicating()).isTrue();
         assertThat(sim.server(host).isReadOnly()).isTrue();
@@ -273,7 +273,7 @@ class CopyTest {
             sim.sleep(LONGER_THAN_ANY_RETRY);
 
             assertThat(SimCloning.erasures(sim.server("db3"))).isZero();
-            assertThat(tags(sim, "db3")).doesNotContainKey(PendingCopy.FINISHED_TAG);
+            assertThat(tags(sim, "db3")).doesNotContainKey("last-copy");
         });
     }
 
@@ -326,11 +326,11 @@ class CopyTest {
             start(sim, flavor);
             CompletableFuture<OperationReport> report = beginRebuild(sim, ERASE);
             awaitCopying(sim, "db3");
-            sim.commit(new MetadataChange.PutTag(sim.key("db2"), IncompleteData.TAG, IncompleteData.FILTERED));
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), IncompleteData.TAG, "filtered"));
 
             sim.await(report);
 
-            assertThat(tags(sim, "db3")).containsEntry(IncompleteData.TAG, IncompleteData.FILTERED);
+            assertThat(tags(sim, "db3")).containsEntry(IncompleteData.TAG, "filtered");
         });
     }
 
@@ -339,18 +339,18 @@ class CopyTest {
     void aRebuildReplacesADataErrorWithTheDonors(Flavor flavor, boolean hasDonorError) {
         Simulation.run(sim -> {
             start(sim, flavor);
-            sim.commit(new MetadataChange.PutTag(sim.key("db3"), DataErrors.TAG, "1032"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), DataError.TAG, "1032"));
             CompletableFuture<OperationReport> report = beginRebuild(sim, ERASE);
             awaitCopying(sim, "db3");
-            assertThat(tags(sim, "db3")).containsKey(DataErrors.TAG);
+            assertThat(tags(sim, "db3")).containsKey(DataError.TAG);
             if (hasDonorError) {
-                sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataErrors.TAG, "1062"));
+                sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataError.TAG, "1062"));
             }
 
             sim.await(report);
 
             assertEndsAsReplica(sim, "db3", "db1");
-            assertThat(tags(sim, "db3").get(DataErrors.TAG)).isEqualTo(hasDonorError ? "1062" : null);
+            assertThat(tags(sim, "db3").get(DataError.TAG)).isEqualTo(hasDonorError ? "1062" : null);
         });
     }
 
@@ -397,7 +397,7 @@ class CopyTest {
             sim.sleep(Duration.ofMillis(200));
             // The donor gets none of the successor's transactions, so the old primary could serve the copy.
             sim.faults()
-                    .stopReplica(PendingCopy.inTags(tags(sim, "db4"))
+                    .stopReplica(TestTags.entryIn(tags(sim, "db4"), PendingCopy.class)
                             .orElseThrow()
                             .donor()
                             .host());

@@ -5,7 +5,7 @@ import static io.quorate.sim.UnattendedRecoveryTest.acknowledgers;
 import static io.quorate.sim.UnattendedRecoveryTest.findings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.ReplicationGap;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.Statement;
@@ -52,7 +52,7 @@ class CutBinaryLogTest {
 
             assertThat(sim.server("db1").hasRowOf(last)).isTrue();
             assertThat(acknowledgers(sim, "db2")).containsExactly("db1", "db3");
-            assertThat(sim.tags("db1")).doesNotContainKey(ReplicationGap.TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey(IncompleteData.TAG);
         });
     }
 

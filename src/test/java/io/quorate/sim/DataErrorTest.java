@@ -7,9 +7,9 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.server.SkipQuery;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
-import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.DataError;
 import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimClient;
@@ -34,7 +34,7 @@ class DataErrorTest {
 
     private static void startWithRecordedError(Simulation sim) {
         start(sim);
-        sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataErrors.TAG, "1032"));
+        sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataError.TAG, "1032"));
         sim.sleep(Duration.ofSeconds(6));
     }
 
@@ -57,7 +57,7 @@ class DataErrorTest {
             sim.sleep(Duration.ofSeconds(30));
 
             assertThat(sim.server("db2").isReplicating()).isTrue();
-            assertThat(sim.tags("db2")).containsEntry(DataErrors.TAG, "1062");
+            assertThat(sim.tags("db2")).containsEntry(DataError.TAG, "1062");
             sim.faults().kill("db1");
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
         });
@@ -95,7 +95,7 @@ class DataErrorTest {
             sim.addLoad(Duration.ofMillis(200));
             sim.start();
             sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
-            sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataErrors.TAG, "1032"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), DataError.TAG, "1032"));
             sim.server("db4").stopReplication(ReplicationThreads.IO);
             sim.sleep(Duration.ofSeconds(6));
             Set<InstanceKey> sources = new HashSet<>();

@@ -11,12 +11,14 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.model.Discard;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.ReplicationGap;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.service.ReservedState;
@@ -250,7 +252,7 @@ class DiscardTest {
 
             assertThat(awaitRetired(replica.name()).possibleHolders()).containsExactly(holder.key());
             assertThat(sim.tags(holder.name()))
-                    .containsEntry(ReplicationGap.TAG, ReplicationGap.diverged().tagValue());
+                    .containsEntry(IncompleteData.TAG, TagText.format(IncompleteData.of(ReplicationGap.diverged())));
             assertThat(sim.state().metadata().discardRecords().possibleHolders())
                     .isEmpty();
         });

@@ -7,12 +7,12 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerLocation;
 import io.quorate.model.health.SemiSyncVerdict;
@@ -60,8 +60,8 @@ class DurabilityTest {
     }
 
     private static Acknowledgers record(Simulation sim, String primary) {
-        return Optional.ofNullable(sim.state().metadata().tags().get(sim.key(primary)))
-                .flatMap(Acknowledgers::inTags)
+        return Optional.ofNullable(TestTags.of(sim.state()).get(sim.key(primary)))
+                .flatMap(tags -> TestTags.entryIn(tags, Acknowledgers.class))
                 .orElse(Acknowledgers.NONE);
     }
 
@@ -372,12 +372,12 @@ class DurabilityTest {
             setPolicy(sim, "durability", "lossless");
             awaitRecord(sim, "db1", 1, "db2");
 
-            sim.commit(new MetadataChange.PutTag(sim.key("db2"), PendingRestart.TAG, "job"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), "restart-pending", "job"));
             sim.sleep(SEVERAL_PROBES);
             assertThat(SemiSyncVerdict.of(semiSync(sim, "db1")).neededCount()).isEqualTo(count);
             sim.await("the commit", write(sim)::isAcknowledged);
 
-            sim.commit(new MetadataChange.DeleteTag(sim.key("db2"), PendingRestart.TAG));
+            sim.commit(new MetadataChange.DeleteTag(sim.key("db2"), "restart-pending"));
             awaitRecord(sim, "db1", 1, "db2");
         });
     }

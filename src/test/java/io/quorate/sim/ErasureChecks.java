@@ -3,9 +3,11 @@ package io.quorate.sim;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Transition;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.model.LostTransactions;
-import io.quorate.model.ReplicationGap;
+import io.quorate.consensus.statemachine.tags.TestTags;
+import io.quorate.model.IncompleteData;
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimBinlogEvents;
@@ -141,7 +143,7 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     private boolean hasSecondRestartHiddenReuse(SimServer server) {
         return server.source()
                 .flatMap(sim.network()::find)
-                .filter(source -> !sim.tags(source.name()).containsKey(LostTransactions.REUSED_TAG))
+                .filter(source -> !sim.tags(source.name()).containsKey(ReusedGtids.TAG))
                 .filter(source -> sim.faults().outages(source).stream()
                                 .filter(period -> period.hasLostData && period.restartsWritable)
                                 .count()
@@ -260,11 +262,12 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
     public void committed(String node, Change change, Transition transition) {
         incompleteCopies.forEach((server, reason) -> {
             Map<String, String> tags = sim.tags(server.name());
-            if (!server.isRetired() && !tags.containsKey(PendingCopy.TAG) && !tags.containsKey(ReplicationGap.TAG)) {
+            if (!server.isRetired() && !tags.containsKey(PendingCopy.TAG) && !tags.containsKey(IncompleteData.TAG)) {
                 fail(Invariant.COPY_COMPLETE, server, reason + ", but no tag says so");
             }
         });
-        if (change instanceof MetadataChange.DeleteTag tag && tag.name().equals(PendingCopy.TAG)) {
+        if (change.forOlderNodes() instanceof MetadataChange.DeleteTag tag
+                && tag.name().equals(PendingCopy.TAG)) {
             SimServer server = sim.network().server(tag.key());
             Copy copy = copies.remove(server);
             if (copy != null && server.isReplicating()) {
@@ -275,7 +278,8 @@ final class ErasureChecks implements Erasure.Listener, SimRaft.Listener {
 
     private void countFinished(SimServer server, Copy copy) {
         sim.recordCoverage(copy.command());
-        if (PendingCopy.parse(sim.tags(server.name()).getOrDefault(PendingCopy.FINISHED_TAG, ""))
+        if (TestTags.entryIn(sim.tags(server.name()), LastCopy.class)
+                .map(LastCopy::copy)
                 .filter(PendingCopy::isRewind)
                 .isPresent()) {
             if (copy.epoch() != sim.raft().epoch()) {

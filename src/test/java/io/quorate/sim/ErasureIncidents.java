@@ -1,8 +1,9 @@
 package io.quorate.sim;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.model.LostTransactions;
+import io.quorate.consensus.statemachine.tags.TestTags;
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.SimServer;
@@ -237,7 +238,7 @@ final class ErasureIncidents {
         faults.restart(primary.name(), /* isWritable= */ true, dice.between(2, 4));
         sim.sleep(dice.millis(1_000, 7_000));
         // Until Quorate has seen the replicas' errors, resuming replication would remove the only evidence.
-        if (sim.tags(primary.name()).containsKey(LostTransactions.REUSED_TAG)) {
+        if (sim.tags(primary.name()).containsKey(ReusedGtids.TAG)) {
             replicas.stream()
                     .filter(SimServer::isUp)
                     .forEach(replica -> replica.startReplication(ReplicationThreads.BOTH));
@@ -344,7 +345,7 @@ final class ErasureIncidents {
 
     private void addSecondChannel(SimServer server) {
         // Every channel of a finished copy is removed as the donor's, which is not modelled for a second one.
-        boolean isCopied = PendingCopy.inTags(sim.tags(server.name()))
+        boolean isCopied = TestTags.entryIn(sim.tags(server.name()), PendingCopy.class)
                 .filter(copy ->
                         copy.phase() == PendingCopy.Phase.RESTARTING || copy.phase() == PendingCopy.Phase.ATTACHING)
                 .isPresent();

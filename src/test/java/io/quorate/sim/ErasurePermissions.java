@@ -5,9 +5,10 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.server.Erasure;
 import io.quorate.sim.server.SimServer;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class ErasurePermissions implements SimRaft.Listener {
 
     /** Whether the server's address has the record of a copy that has not failed for good. */
     static boolean isCopyUnderWay(Simulation sim, SimServer server) {
-        return PendingCopy.inTags(sim.tags(server.name()))
+        return TestTags.entryIn(sim.tags(server.name()), PendingCopy.class)
                 .filter(copy -> copy.phase() != PendingCopy.Phase.FAILED)
                 .isPresent();
     }

@@ -3,9 +3,8 @@ package io.quorate.sim;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.server.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +57,8 @@ final class ErasureSteps implements SimRaft.Listener {
 
     @Override
     public void proposed(String node, Change change) {
-        if (change instanceof MetadataChange.PutTag tag
-                && (tag.name().equals(PendingCopy.TAG) || tag.name().equals(ForgetErrant.RETAINED_GTIDS_TAG))) {
+        if (change.forOlderNodes() instanceof MetadataChange.PutTag tag
+                && (tag.name().equals(PendingCopy.TAG) || tag.name().equals("gtid-kept"))) {
             count(tag.key());
         }
     }

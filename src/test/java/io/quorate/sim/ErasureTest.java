@@ -6,11 +6,11 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.run.OperationReport;
-import io.quorate.model.LostTransactions;
+import io.quorate.model.IncompleteData;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReplicationGap;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.ErasureOperator.Consent;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimCloning;
@@ -176,7 +176,7 @@ class ErasureTest {
         run(flavor, (sim, operator) -> {
             start(sim, "db2", "db3");
             sim.server("db3").deleteRowsUnlogged();
-            sim.commit(new MetadataChange.PutTag(sim.key("db3"), ReplicationGap.TAG, "filtered"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), IncompleteData.TAG, "filtered"));
             stop(sim, "db2");
             Set<Long> rows = sim.server("db1").rows().keySet();
 
@@ -192,11 +192,11 @@ class ErasureTest {
         run(flavor, (sim, operator) -> {
             start(sim, "db2", "db3");
             loseLastCommits(sim);
-            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
             sim.sleep(Duration.ofSeconds(1));
             sim.server("db2").startReplication(ReplicationThreads.BOTH);
             sim.server("db3").startReplication(ReplicationThreads.BOTH);
-            sim.await("the divergence", () -> sim.tags("db3").containsKey(ReplicationGap.TAG));
+            sim.await("the divergence", () -> sim.tags("db3").containsKey(IncompleteData.TAG));
             assertThat(sim.server("db3").isReplicating()).isTrue();
             assertThat(sim.server("db3").skippedWritesOf(sim.server("db1"))).isNotEmpty();
 
@@ -217,7 +217,7 @@ class ErasureTest {
             sim.server("db2").purgeBinaryLogs();
             sim.sleep(Duration.ofSeconds(1));
             loseLastCommits(sim);
-            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
             stop(sim, "db2");
             if (!holdsThem) {
                 sim.server("db2").purgeBinaryLogs();
@@ -235,7 +235,7 @@ class ErasureTest {
         run(flavor, (sim, operator) -> {
             start(sim, "db2");
             loseLastCommits(sim);
-            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
 
             rebuildAfterPurgeAndRestart(sim, operator);
 
@@ -249,11 +249,11 @@ class ErasureTest {
         run(Flavor.MYSQL, (sim, operator) -> {
             start(sim, "db2");
             loseLastCommits(sim);
-            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
             sim.sleep(Duration.ofSeconds(1));
             sim.server("db2").startReplication(ReplicationThreads.BOTH);
-            sim.await("the divergence", () -> sim.tags("db2").containsKey(ReplicationGap.TAG));
-            sim.await("the tag's removal", () -> !sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the divergence", () -> sim.tags("db2").containsKey(IncompleteData.TAG));
+            sim.await("the tag's removal", () -> !sim.tags("db1").containsKey(ReusedGtids.TAG));
 
             rebuildAfterPurgeAndRestart(sim, operator);
 
@@ -299,7 +299,7 @@ class ErasureTest {
             sim.sleep(LONGER_THAN_ANY_RETRY);
 
             assertThat(sim.server("db3").skippedWritesOf(sim.server("db1"))).isNotEmpty();
-            assertThat(sim.tags("db3").keySet()).containsAnyOf(PendingCopy.TAG, ReplicationGap.TAG);
+            assertThat(sim.tags("db3").keySet()).containsAnyOf(PendingCopy.TAG, IncompleteData.TAG);
         });
     }
 
@@ -315,7 +315,7 @@ class ErasureTest {
                 });
             });
             sim.await(sim.takeOver("db1", Optional.of("db2")));
-            sim.await("the gap", () -> sim.tags("db1").containsKey(ReplicationGap.TAG));
+            sim.await("the gap", () -> sim.tags("db1").containsKey(IncompleteData.TAG));
             sim.sleep(Duration.ofSeconds(20));
             stop(sim, "db1");
             sim.faults().writeErrantTransaction("db1");
@@ -336,7 +336,7 @@ class ErasureTest {
             sim.faults().stopReplica("db2");
             sim.faults().kill("db1");
             sim.faults().restart("db1", /* isWritable= */ true, 200);
-            sim.await("the reuse", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the reuse", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
             sim.sleep(Duration.ofSeconds(5));
             sim.faults().runAfter(COPY_TIME.plusMillis(100), () -> sim.faults().kill("db1"));
 
@@ -346,7 +346,7 @@ class ErasureTest {
 
             assertThat(sim.server("db3").isWritable()).isTrue();
             assertThat(SimCloning.erasures(sim.server("db2"))).isOne();
-            assertThat(sim.tags("db2")).containsKey(ReplicationGap.TAG);
+            assertThat(sim.tags("db2")).containsKey(IncompleteData.TAG);
         });
     }
 
@@ -553,12 +553,12 @@ class ErasureTest {
         run(Flavor.MARIADB, (sim, operator) -> {
             start(sim, "db2");
             loseLastCommits(sim);
-            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(LostTransactions.REUSED_TAG));
+            sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
             sim.nodeNames().forEach(node -> sim.faults().crash(node, Duration.ofSeconds(3)));
             sim.sleep(Duration.ofSeconds(1));
             sim.server("db2").startReplication(ReplicationThreads.BOTH);
             sim.sleep(Duration.ofSeconds(30));
-            assertThat(sim.tags("db2")).doesNotContainKey(ReplicationGap.TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
 
             stop(sim, "db2");
             operator.rebuild("db2", "db1", Consent.ERASE);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
-import io.quorate.model.ReplicationGap;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
@@ -59,7 +59,7 @@ class ExpectedFailuresTest {
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
 
             assertThat(sim.server("db2").hasRowOf(reused)).isFalse();
-            assertThat(sim.tags("db2")).doesNotContainKey(ReplicationGap.TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
         });
     }
 

@@ -2,22 +2,21 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -506,6 +505,6 @@ final class FinalStateChecks {
     }
 
     private Map<String, String> tagsOf(SimServer server) {
-        return simulation.state().metadata().tags().getOrDefault(server.key(), Collections.emptySortedMap());
+        return simulation.state().metadata().tagsOf(server.key());
     }
 }

@@ -2,12 +2,12 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.sim.Faults.OutagePeriod;
 import io.quorate.sim.server.SimServer;

@@ -8,13 +8,14 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.findings.Finding;
@@ -109,8 +110,7 @@ class InterferenceTest {
 
             awaitCommit(sim, "db1");
             sim.sleep(Duration.ofSeconds(20));
-            assertThat(sim.state().metadata().tags().getOrDefault(sim.key("db1"), new TreeMap<>()))
-                    .doesNotContainKey(PrimaryRole.TAG);
+            assertThat(sim.state().metadata().tagsOf(sim.key("db1"))).doesNotContainKey(PrimaryRole.TAG);
         });
     }
 
@@ -222,7 +222,7 @@ class InterferenceTest {
             sim.commit(new MetadataChange.PutTag(
                     sim.key("db3"),
                     ReconnectIntent.TAG,
-                    new ReconnectIntent(sim.key("db1"), 60, /* wasSqlThreadStopped= */ false).text()));
+                    TagText.format(new ReconnectIntent(sim.key("db1"), 60, /* wasSqlThreadStopped= */ false))));
             sim.server("db3").stopReplication(ReplicationThreads.IO);
             sim.clock().after(Duration.ofMillis(300), () -> {
                 if (sim.server("db3").source().equals(Optional.of(sim.key("db1")))) {

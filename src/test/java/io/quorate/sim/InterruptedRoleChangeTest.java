@@ -7,7 +7,6 @@ import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.findings.Finding;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -192,7 +191,7 @@ class InterruptedRoleChangeTest {
 
                 assertThat(target.source()).isEmpty();
                 assertThat(sim.server("db1").isReplicating()).isTrue();
-                assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+                assertThat(sim.tags("db2")).doesNotContainKey("replaced-source");
                 assertCommitsResume(sim, checks);
             });
         }
@@ -210,12 +209,12 @@ class InterruptedRoleChangeTest {
             }
 
             // db2 replicates from db1 again, and db1 has no source.
-            sim.commit(new MetadataChange.PutTag(sim.key("db2"), ReservedTags.REPLACED_SOURCE_TAG, "db1:3306"));
-            sim.commit(new MetadataChange.PutTag(sim.key("db1"), ReservedTags.REPLACED_SOURCE_TAG, "db2:3306"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db2"), "replaced-source", "db1:3306"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db1"), "replaced-source", "db2:3306"));
             sim.sleep(SEVERAL_PROBES);
 
-            assertThat(sim.tags("db1")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
-            assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey("replaced-source");
+            assertThat(sim.tags("db2")).doesNotContainKey("replaced-source");
             assertThat(sim.server("db2").source()).contains(sim.key("db1"));
             assertThat(sim.server("db2").isReplicating()).isTrue();
             assertCommitsResume(sim, checks);

@@ -6,6 +6,7 @@ import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.UserKeys;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.UserChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.run.RequestRegistry;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
@@ -169,7 +170,7 @@ class JobRightsTest {
             assertThat(job.doneStepCount()).isEqualTo(2);
             assertThat(job.clusters().get(0).serversOutOfService()).isEmpty();
             assertThat(sim.state().metadata().downtimes()).isEmpty();
-            assertThat(sim.state().metadata().tags()).isEmpty();
+            assertThat(TestTags.of(sim.state())).isEmpty();
         });
     }
 }

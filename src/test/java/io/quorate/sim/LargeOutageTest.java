@@ -3,6 +3,7 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
@@ -95,8 +96,8 @@ class LargeOutageTest {
                     () -> sim.state().recoveries().recoveries().stream()
                             .flatMap(recovery -> recovery.successor().stream())
                             .allMatch(successor -> Optional.ofNullable(
-                                            sim.state().metadata().tags().get(successor))
-                                    .flatMap(Acknowledgers::inTags)
+                                            TestTags.of(sim.state()).get(successor))
+                                    .flatMap(tags -> TestTags.entryIn(tags, Acknowledgers.class))
                                     .filter(Acknowledgers::isGuaranteed)
                                     .isPresent()));
         });

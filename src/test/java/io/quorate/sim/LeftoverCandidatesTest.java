@@ -10,7 +10,6 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
-import io.quorate.model.LostTransactions;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
@@ -608,7 +607,7 @@ class LeftoverCandidatesTest {
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(SEVERAL_PROBES);
             assertThat(sim.server("db1").isReplicating()).isEqualTo(lostCommits == 0);
-            assertThat(sim.tags("db1")).doesNotContainKey(LostTransactions.INTACT_TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey("intact-restart");
         });
     }
 

@@ -9,7 +9,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.diagnose.analysis.ForcedReconnect;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -40,7 +40,7 @@ class LeftoverChangesTest {
             script.awaitCluster("db2");
             sim.sleep(SEVERAL_PROBES);
             assertThat(sim.server("db2").isNetTimeoutLowered()).isFalse();
-            assertThat(sim.tags("db2")).doesNotContainKey(ForcedReconnect.TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey(ReconnectIntent.TAG);
         });
     }
 

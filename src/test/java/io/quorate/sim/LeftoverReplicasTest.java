@@ -7,10 +7,10 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -58,7 +58,7 @@ class LeftoverReplicasTest {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2", "db3");
             script.start();
-            sim.commit(new MetadataChange.PutTag(sim.key("db3"), PendingRestart.TAG, "job 1"));
+            sim.commit(new MetadataChange.PutTag(sim.key("db3"), "restart-pending", "job 1"));
             sim.faults().kill("db3");
             sim.faults().kill("db1");
             sim.awaitRecovery();
@@ -348,7 +348,9 @@ class LeftoverReplicasTest {
             sim.server("db3").stopReplication(ReplicationThreads.IO);
 
             sim.commit(new MetadataChange.PutTag(
-                    sim.key("db3"), ReconnectIntent.TAG, new ReconnectIntent(sim.key("db1"), 60, false).text()));
+                    sim.key("db3"),
+                    ReconnectIntent.TAG,
+                    TagText.format(new ReconnectIntent(sim.key("db1"), 60, false))));
 
             script.awaitCluster("db1", "db2", "db3");
         });

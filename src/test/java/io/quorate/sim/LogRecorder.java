@@ -86,7 +86,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
             };
         }
         return Optional.of(Coverage.FORCED_RECONNECT)
-                .filter(event -> change instanceof MetadataChange.PutTag tag
+                .filter(event -> change.forOlderNodes() instanceof MetadataChange.PutTag tag
                         && tag.name().equals(StatementChecks.RECONNECT_TAG));
     }
 

@@ -2,6 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -36,8 +37,8 @@ final class LosslessChecks implements SimRaft.Listener {
 
     /** The server's committed record. */
     static Acknowledgers recordOf(Simulation sim, InstanceKey server) {
-        return Optional.ofNullable(sim.state().metadata().tags().get(server))
-                .flatMap(Acknowledgers::inTags)
+        return Optional.ofNullable(TestTags.of(sim.state()).get(server))
+                .flatMap(tags -> TestTags.entryIn(tags, Acknowledgers.class))
                 .orElse(Acknowledgers.NONE);
     }
 

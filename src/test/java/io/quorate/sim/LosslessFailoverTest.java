@@ -8,16 +8,18 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerLocation;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.sim.Faults.Outage;
@@ -216,9 +218,9 @@ class LosslessFailoverTest {
 
             assertThat(sim.server(successor.host()).isSemiSyncActive()).isFalse();
             assertThat(Optional.<Map<String, String>>ofNullable(
-                                    sim.state().metadata().tags().get(successor))
+                                    TestTags.of(sim.state()).get(successor))
                             .orElse(Map.of()))
-                    .doesNotContainKeys(Acknowledgers.TAG, SemiSyncSettings.PENDING_TAG);
+                    .doesNotContainKeys(Acknowledgers.TAG, PendingSemiSync.TAG);
         });
     }
 
@@ -485,7 +487,7 @@ class LosslessFailoverTest {
             sim.commit(new MetadataChange.PutTag(
                     sim.key("db1"),
                     Acknowledgers.TAG,
-                    record(sim, "db1").withCountAtMost(0).toTag()));
+                    TagText.format(record(sim, "db1").withCountAtMost(0))));
 
             assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofSeconds(7)))
                     .isFalse();

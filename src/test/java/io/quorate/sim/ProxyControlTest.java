@@ -12,7 +12,6 @@ import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
@@ -149,11 +148,11 @@ class ProxyControlTest {
             proxy.setHealth(SimProxy.Health.UNCONTROLLABLE);
             sim.faults().crashLeader(Duration.ofSeconds(1));
             sim.sleep(Duration.ofSeconds(30));
-            assertThat(sim.tags("db2")).containsEntry(ReservedTags.UNREACHED_BY_PROXY_TAG, "lb1");
+            assertThat(sim.tags("db2")).containsEntry("unreached-by-proxy", "lb1");
 
             proxy.setHealth(SimProxy.Health.UP);
             proxy.setUnlisted(List.of());
-            sim.await("the tag's removal", () -> !sim.tags("db2").containsKey(ReservedTags.UNREACHED_BY_PROXY_TAG));
+            sim.await("the tag's removal", () -> !sim.tags("db2").containsKey("unreached-by-proxy"));
         });
     }
 

@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.readiness.MaxLoss;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.model.IncompleteData;
@@ -49,7 +48,7 @@ final class ReadinessCheck {
                 simulation.faults().nodeFaultCount(simulation.clock().nanoTime() - UNSEEN_NANOS) > 0;
         this.hasFreshCopy = cluster.checked().servers().stream()
                 .filter(SimServer::isUp)
-                .anyMatch(server -> simulation.tags(server.name()).containsKey(PendingCopy.FINISHED_TAG)
+                .anyMatch(server -> simulation.tags(server.name()).containsKey("last-copy")
                         && server.instance().uptime().toNanos() < 2 * UNSEEN_NANOS);
         this.hasHiddenFault = cluster.checked().servers().stream().anyMatch(SimServer::hasLockWaitTimeoutsAhead);
         this.forecastAtNanos = simulation.clock().nanoTime();

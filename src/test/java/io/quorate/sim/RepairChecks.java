@@ -1,12 +1,13 @@
 package io.quorate.sim;
 
 import io.quorate.config.keys.RepairKeys;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
@@ -136,11 +137,11 @@ final class RepairChecks {
         SimServer primary = cluster.primary();
         Optional<RepairProgress> progress = Optional.ofNullable(
                         sim.tags(replica.name()).get(RepairProgress.TAG))
-                .flatMap(RepairProgress::parse);
+                .flatMap(text -> TestTags.parse(RepairProgress.class, text));
         return primary == replica
                 || sim.state().recoveries().serverStatuses().isFenced(replica.key())
                 || hasReportedFailedRejoin(replica)
-                || PendingCopy.inTags(sim.tags(replica.name()))
+                || TestTags.entryIn(sim.tags(replica.name()), PendingCopy.class)
                         .filter(copy -> copy.phase() == PendingCopy.Phase.FAILED)
                         .isPresent()
                 || isLostAndAhead(replica)

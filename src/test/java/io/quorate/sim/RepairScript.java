@@ -2,7 +2,6 @@ package io.quorate.sim;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.RepairKeys;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
@@ -66,7 +65,7 @@ final class RepairScript {
     }
 
     Optional<RepairProgress> progress(String host) {
-        return ServerFacts.tag(sim.state(), sim.key(host), RepairProgress.TAG).flatMap(RepairProgress::parse);
+        return sim.state().recordOf(sim.key(host)).get(RepairProgress.class);
     }
 
     RepairProgress awaitState(String host, RepairProgress.State state) {

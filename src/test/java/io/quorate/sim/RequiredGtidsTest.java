@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.readiness.Readiness;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PromotionRule;
-import io.quorate.model.ReplicationGap;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -48,7 +49,7 @@ class RequiredGtidsTest {
             script.restart("db2", isWritable, 1);
             sim.sleep(SEVERAL_PROBES);
 
-            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+            assertThat(TestTags.entryIn(sim.tags("db2"), LostCommits.class).map(LostCommits::certainty))
                     .contains(LostCommits.Certainty.KNOWN);
             assertThat(sim.server("db2").isWritable()).isEqualTo(isWritable);
             assertThat(sim.awaitLeader().services().ports().findings().ofCluster(sim.cluster("db2")))
@@ -118,7 +119,7 @@ class RequiredGtidsTest {
 
             assertThat(sim.awaitRecovery().result().orElseThrow().isSuccessful())
                     .isFalse();
-            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+            assertThat(TestTags.entryIn(sim.tags("db2"), LostCommits.class).map(LostCommits::certainty))
                     .contains(LostCommits.Certainty.KNOWN);
         });
     }
@@ -139,7 +140,7 @@ class RequiredGtidsTest {
             script.killPrimaryAheadOf("db3");
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
-            assertThat(LostCommits.inTags(sim.tags("db3")).map(LostCommits::certainty))
+            assertThat(TestTags.entryIn(sim.tags("db3"), LostCommits.class).map(LostCommits::certainty))
                     .contains(LostCommits.Certainty.KNOWN);
         });
     }
@@ -205,7 +206,7 @@ class RequiredGtidsTest {
             sim.await(sim.recover("db1", Optional.of("db2")));
 
             script.awaitCluster("db2");
-            assertThat(LostCommits.inTags(sim.tags("db2")).map(LostCommits::certainty))
+            assertThat(TestTags.entryIn(sim.tags("db2"), LostCommits.class).map(LostCommits::certainty))
                     .contains(LostCommits.Certainty.KNOWN);
         });
     }
@@ -274,7 +275,7 @@ class RequiredGtidsTest {
             script.commit("db1");
             sim.sleep(Duration.ofMinutes(2));
 
-            assertThat(sim.tags("db2").containsKey(ReplicationGap.TAG)).isEqualTo(lostCommits > 0);
+            assertThat(sim.tags("db2").containsKey(IncompleteData.TAG)).isEqualTo(lostCommits > 0);
         });
     }
 

@@ -3,7 +3,8 @@ package io.quorate.sim;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Transition;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TestTags;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,10 +32,10 @@ final class Restores implements SimRaft.Listener {
 
     @Override
     public void committed(String node, Change change, Transition transition) {
-        if (change instanceof MetadataChange.PutTag tag
+        if (change.forOlderNodes() instanceof MetadataChange.PutTag tag
                 && tag.name().equals(PendingCopy.TAG)
-                && seenPhases.add(
-                        tag.key() + " " + PendingCopy.parse(tag.value()).map(PendingCopy::phase))) {
+                && seenPhases.add(tag.key() + " "
+                        + TestTags.parse(PendingCopy.class, tag.value()).map(PendingCopy::phase))) {
             backups.add(SimBackups.take(sim));
         }
     }

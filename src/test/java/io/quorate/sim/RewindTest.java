@@ -6,16 +6,18 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.move.Rejoin;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.Evidence;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.sim.server.Flavor;
@@ -349,7 +351,7 @@ class RewindTest {
             SimLog log = sim.awaitLeader().log();
             sim.await(log.propose(new LosslessEndChange.DropLosslessEnd(oldPrimary.key(), end.recoveryUid()))
                     .toCompletableFuture());
-            sim.await(log.propose(new MetadataChange.PutTag(oldPrimary.key(), ReservedTags.LOSSLESS_UNTIL_TAG, tag))
+            sim.await(log.propose(new MetadataChange.PutTag(oldPrimary.key(), ReservedTags.OBSOLETE, tag))
                     .toCompletableFuture());
 
             restartOldPrimary();
@@ -447,7 +449,7 @@ class RewindTest {
     }
 
     private void assertWasCopied() {
-        assertThat(PendingCopy.parse(sim.tags("db1").getOrDefault(PendingCopy.FINISHED_TAG, "")))
+        assertThat(TestTags.entryIn(sim.tags("db1"), LastCopy.class).map(LastCopy::copy))
                 .hasValueSatisfying(copy -> {
                     assertThat(copy.isRewind()).isFalse();
                     assertThat(copy.request().options().replacesRewind()).isTrue();
@@ -583,7 +585,7 @@ class RewindTest {
             sim.network().setStatementTimeout(Duration.ofSeconds(5));
             sim.await(
                     "the failure",
-                    () -> PendingCopy.inTags(sim.tags("db1"))
+                    () -> TestTags.entryIn(sim.tags("db1"), PendingCopy.class)
                             .filter(record -> !record.error().isEmpty())
                             .isPresent());
             sim.sleep(Duration.ofMillis(500));

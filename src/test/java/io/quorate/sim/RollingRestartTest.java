@@ -9,10 +9,10 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.HookKeys;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.ReplicationCompatibility;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.jobs.Job;
@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +102,7 @@ class RollingRestartTest {
     }
 
     static void assertNothingIsLeft(Simulation sim) {
-        assertThat(sim.state().metadata().tags().values()).noneMatch(tags -> tags.containsKey(PendingRestart.TAG));
+        assertThat(TestTags.of(sim.state()).values()).noneMatch(tags -> tags.containsKey("restart-pending"));
         assertThat(sim.state().metadata().downtimes().values())
                 .noneMatch(downtime -> downtime.reason().startsWith("job"));
     }
@@ -125,8 +124,8 @@ class RollingRestartTest {
         for (SimServer server : sim.servers()) {
             boolean isListed = sim.servers().stream()
                     .filter(SimServer::isWritable)
-                    .map(primary -> sim.state().metadata().tags().getOrDefault(primary.key(), new TreeMap<>()))
-                    .flatMap(tags -> Acknowledgers.inTags(tags).stream())
+                    .map(primary -> sim.state().metadata().tagsOf(primary.key()))
+                    .flatMap(tags -> TestTags.entryIn(tags, Acknowledgers.class).stream())
                     .anyMatch(record -> record.servers().contains(server.key()));
             if (!server.isRunning() && isListed) {
                 violations.add(server + " is down while it is a stored acknowledger");

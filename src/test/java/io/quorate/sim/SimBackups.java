@@ -6,7 +6,8 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.TestTags;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.service.Rejected;
 import io.quorate.service.backup.Backup;
 import io.quorate.service.backup.Restore;
@@ -69,7 +70,7 @@ final class SimBackups {
 
     private static void countRestore(Simulation sim, Backup backup, boolean isReplaceMode) {
         sim.recordCoverage(isReplaceMode ? ErasureCoverage.RESTORE_WITH_REPLACE : ErasureCoverage.RESTORE);
-        if (backup.state().metadata().tags().values().stream().anyMatch(tags -> tags.containsKey(PendingCopy.TAG))) {
+        if (TestTags.of(backup.state()).values().stream().anyMatch(tags -> tags.containsKey(PendingCopy.TAG))) {
             sim.recordCoverage(ErasureCoverage.RESTORE_OF_COPY_RECORD);
         }
     }

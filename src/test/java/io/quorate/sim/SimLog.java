@@ -78,12 +78,16 @@ final class SimLog implements ReplicatedLog {
 
     @Override
     public CompletionStage<Outcome> propose(Change change) {
-        return submit(new Proposal(change, Optional.empty()));
+        return submit(new Proposal(storable(change), Optional.empty()));
     }
 
     @Override
     public CompletionStage<Outcome> propose(Change change, String requestId) {
-        return submit(new Proposal(change, Optional.of(requestId)));
+        return submit(new Proposal(storable(change), Optional.of(requestId)));
+    }
+
+    private Change storable(Change change) {
+        return supports(change.format()) ? change : change.forOlderNodes();
     }
 
     private CompletionStage<Outcome> submit(Proposal proposal) {

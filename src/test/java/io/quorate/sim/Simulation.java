@@ -32,7 +32,6 @@ import io.quorate.sim.server.StatementOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -472,7 +471,7 @@ public final class Simulation {
 
     /** The server's committed tags. */
     Map<String, String> tags(String host) {
-        return state().metadata().tags().getOrDefault(key(host), Collections.emptySortedMap());
+        return state().metadata().tagsOf(key(host));
     }
 
     public List<RecoveryRecord> recoveries() {

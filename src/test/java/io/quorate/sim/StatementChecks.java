@@ -7,8 +7,8 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -66,9 +66,11 @@ final class StatementChecks implements SimRaft.Listener {
 
     @Override
     public void proposed(String node, Change change) {
-        if (change instanceof MetadataChange.PutTag tag && tag.name().equals(RECONNECT_TAG)) {
+        if (change.forOlderNodes() instanceof MetadataChange.PutTag tag
+                && tag.name().equals(RECONNECT_TAG)) {
             activeReconnects.add(new NodeAndServer(node, tag.key()));
-        } else if (change instanceof MetadataChange.DeleteTag tag && tag.name().equals(RECONNECT_TAG)) {
+        } else if (change.forOlderNodes() instanceof MetadataChange.DeleteTag tag
+                && tag.name().equals(RECONNECT_TAG)) {
             activeReconnects.remove(new NodeAndServer(node, tag.key()));
             stoppedForReconnect.remove(new NodeAndServer(node, tag.key()));
         }
@@ -88,8 +90,11 @@ final class StatementChecks implements SimRaft.Listener {
                         .equals(Optional.of(runningRecovery.failure().key())))
                 .isPresent();
         // This node may be finishing a reconnect that another node started and tagged.
-        boolean hasReconnectTag =
-                ReconnectIntent.of(simulation.state(), nodeAndServer.server()).isPresent();
+        boolean hasReconnectTag = simulation
+                .state()
+                .recordOf(nodeAndServer.server())
+                .get(ReconnectIntent.class)
+                .isPresent();
         if (statement.kind() == Kind.STOP_REPLICATION
                 && (activeReconnects.contains(nodeAndServer)
                         || (hasReconnectTag

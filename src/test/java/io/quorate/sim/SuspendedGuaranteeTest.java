@@ -6,11 +6,11 @@ import io.quorate.config.keys.DiscoveryKeys;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.model.LostCommits;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -95,8 +95,7 @@ class SuspendedGuaranteeTest {
         sim.sleep(SEVERAL_ATTEMPTS);
         RecoveryRecord recovery = sim.recoveries().get(sim.recoveries().size() - 1);
         assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
-        assertThat(LostCommits.inTags(
-                        sim.tags(recovery.successor().orElseThrow().host())))
+        assertThat(TestTags.entryIn(sim.tags(recovery.successor().orElseThrow().host()), LostCommits.class))
                 .contains(new LostCommits(certainty, recovery.uid()));
         assertThat(criticalFindings(sim)).contains(FindingCode.COMMITS_LOST.apiName());
     }
@@ -117,7 +116,7 @@ class SuspendedGuaranteeTest {
             sim.await("the guarantee", () -> isGuaranteed(sim));
             sim.sleep(SEVERAL_PROBES);
             assertThat(sim.servers()).allMatch(server -> server.hasRowOf(write));
-            assertThat(sim.tags("db1")).doesNotContainKey(ReservedTags.WAS_WRITABLE_TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey("writable-before-restart");
             assertThat(criticalFindings(sim)).isEmpty();
         });
     }

@@ -2,7 +2,7 @@ package io.quorate.sim;
 
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.model.ReplicationGap;
+import io.quorate.model.IncompleteData;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
@@ -116,7 +116,7 @@ final class Tampering {
     /** Deletes the server's rows, and tags the server as an operator would. Blocks. */
     void makeIncomplete(SimServer server) {
         cluster.checked().markTampered(server);
-        sim.commitPersistently(new MetadataChange.PutTag(server.key(), ReplicationGap.TAG, "filtered"));
+        sim.commitPersistently(new MetadataChange.PutTag(server.key(), IncompleteData.TAG, "filtered"));
         if (server.isUp()) {
             server.deleteRowsUnlogged();
             sim.recordCoverage(ErasureCoverage.INCOMPLETE_SERVER);

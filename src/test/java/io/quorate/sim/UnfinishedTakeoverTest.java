@@ -6,7 +6,6 @@ import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
@@ -303,7 +302,7 @@ class UnfinishedTakeoverTest {
                                     && !sim.server("db2").isRunning(),
                             () -> sim.faults().loseNextProposalOutcome(/* isCommitted= */ false));
             sim.await(sim.takeOver("db1", Optional.of("db2")));
-            assertThat(sim.tags("db2")).doesNotContainKey(ReservedTags.REPLACED_SOURCE_TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey("replaced-source");
 
             sim.faults().restart("db2", /* isWritable= */ false, 0);
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);

@@ -3,14 +3,14 @@ package io.quorate.sim;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.RepairKeys;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.LostTransactions;
-import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -25,7 +25,7 @@ import java.util.Optional;
  */
 final class WholeCheck {
 
-    private static final List<String> UNFINISHED_WORK_TAGS = List.of(
+    private static final List<String> UNFINISHED_WORK = List.of(
             StatementChecks.RECONNECT_TAG,
             OriginalNetTimeout.TAG,
             IsolationFence.TAG,
@@ -143,7 +143,7 @@ final class WholeCheck {
                 || server.isApplierBroken()
                 || hasLostOwnWrites(server, primary)
                 || looksReplaced(server)
-                || (faults.hasLostData(server) && sim.tags(server.name()).containsKey(LostTransactions.REUSED_TAG))
+                || (faults.hasLostData(server) && sim.tags(server.name()).containsKey(ReusedGtids.TAG))
                 || wasRefusedAndHasLostData(server)
                 || sim.tags(server.name()).containsKey(PendingCopy.TAG)
                 || sim.tags(server.name()).containsKey(IncompleteData.TAG);
@@ -223,7 +223,7 @@ final class WholeCheck {
                 && !sim.tags(server.name()).containsKey(PendingCopy.TAG)) {
             return Optional.of(server + " keeps an entry in the intent");
         }
-        return UNFINISHED_WORK_TAGS.stream()
+        return UNFINISHED_WORK.stream()
                 .filter(sim.tags(server.name())::containsKey)
                 .findFirst()
                 .map(tag -> server + " keeps the tag " + tag);

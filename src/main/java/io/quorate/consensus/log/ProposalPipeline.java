@@ -46,7 +46,7 @@ public final class ProposalPipeline {
     /** Proposes a change for the node's own work, such as a failover. These changes are exempt from the quota. */
     public CompletionStage<Outcome> propose(Change change, Optional<String> requestId) {
         try {
-            return commit(ValidatedChange.of(change, log.state()), requestId.map(RequestId::new));
+            return commit(validated(change), requestId.map(RequestId::new));
         } catch (ChangeRejected e) {
             // Log the rejection here, because many internal callers do not wait for the result.
             LOG.error("Failed to propose {}", change.getClass().getSimpleName(), e);
@@ -57,7 +57,7 @@ public final class ProposalPipeline {
     public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
         Optional<RequestId> typedRequestId = requestId.map(RequestId::new);
         try {
-            ValidatedChange validatedChange = ValidatedChange.of(change, log.state());
+            ValidatedChange validatedChange = validated(change);
             QuotaGuard.Reservation reservation = quotaGuard.reserve(
                     validatedChange.change(), validatedChange.encoded().size(), quota.get());
             // Return a copy, so that the reservation is released even if the caller cancels the returned stage.
@@ -68,6 +68,10 @@ public final class ProposalPipeline {
         } catch (ChangeRejected | LogUnavailable e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private ValidatedChange validated(Change change) {
+        return ValidatedChange.of(log.supports(change.format()) ? change : change.forOlderNodes(), log.state());
     }
 
     private CompletionStage<Outcome> commit(ValidatedChange validatedChange, Optional<RequestId> requestId) {

@@ -4,6 +4,7 @@ package io.quorate.consensus.statemachine;
 public sealed interface Change
         permits FleetChange,
                 MetadataChange,
+                RecordChange,
                 RegistrationChange,
                 UserChange,
                 RecoveryChange,
@@ -26,5 +27,10 @@ public sealed interface Change
     /** The oldest format version (see {@link Formats}) that a node must support to apply this change correctly. */
     default int format() {
         return Formats.V1;
+    }
+
+    /** The change that the log stores instead of this one during a rolling upgrade, while a node lacks {@link #format}. */
+    default Change forOlderNodes() {
+        return this;
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
@@ -83,9 +84,8 @@ public final class Claims {
                 .open()
                 .filter(job -> job.clusters().stream().anyMatch(work -> isWorkingOn(work, server)))
                 .map(job -> Claim.of(ClaimPriority.JOB, "job " + job.id(), server));
-        Stream<Claim> ofCopy = Stream.ofNullable(state.metadata().tags().get(server))
-                .filter(tags -> tags.containsKey(Claim.COPY_TAG))
-                .map(tags -> Claim.of(ClaimPriority.COPY, "an unfinished copy", server));
+        Stream<Claim> ofCopy = state.recordOf(server).get(PendingCopy.class).stream()
+                .map(_ -> Claim.of(ClaimPriority.COPY, "an unfinished copy", server));
         return Stream.concat(ofMaintenance, Stream.concat(ofJobs, ofCopy));
     }
 

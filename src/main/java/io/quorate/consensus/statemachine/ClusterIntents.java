@@ -1,9 +1,10 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
@@ -128,7 +129,8 @@ public record ClusterIntents(SortedMap<InstanceKey, ClusterIntent> byPrimary) {
                                 && tag.equals(
                                         entry.wantedSource().isPresent()
                                                 ? PendingUndo.TAG
-                                                : ReservedTags.REPLACED_SOURCE_TAG))
+                                                : ReservedTags.of(ReplacedSource.class)
+                                                        .name()))
                         .isPresent()
                 ? withoutServer(server)
                 : this;

@@ -3,10 +3,11 @@ package io.quorate.consensus.statemachine;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.ClusterIntent;
@@ -14,10 +15,8 @@ import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
 import io.quorate.model.intent.ServerIntent.Threads;
 import io.quorate.model.intent.WritesIntent;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,17 +29,17 @@ public final class DerivedIntents {
 
     /** The stored or derived intent that has an entry for the server. */
     public static Optional<ClusterIntent> changing(ReplicatedState state, ServerStatuses statuses, InstanceKey key) {
-        Map<String, String> tags = state.metadata().tags().getOrDefault(key, Collections.emptySortedMap());
+        ServerRecord record = state.recordOf(key);
         RecoveryHistory history = state.recoveries();
         return state.clusterIntents()
                 .changing(key)
-                .or(() -> PendingUndo.inTags(tags)
+                .or(() -> record.get(PendingUndo.class)
                         .flatMap(undo -> ofResetCandidate(history, key, undo))
                         .or(() -> statuses.of(key)
                                 .filter(ServerStatus::isRepointPending)
                                 .flatMap(status -> ofPendingRepoint(history, status)))
-                        .or(() -> Optional.ofNullable(tags.get(ReservedTags.REPLACED_SOURCE_TAG))
-                                .flatMap(InstanceKey::parse)
+                        .or(() -> record.get(ReplacedSource.class)
+                                .map(ReplacedSource::source)
                                 .map(source -> ofAttachedTarget(history, key, source)))
                         .map(entry -> ClusterIntent.empty(entry.wantedSource().orElse(key), entry.recoveryUid())
                                 .with(key, entry)));
@@ -49,8 +48,8 @@ public final class DerivedIntents {
     /** Empty unless a recovery has set the server read-only as its primary. It knows only the recoveries that have ended. */
     public static Optional<WritesIntent> writesOf(ReplicatedState state, ServerStatuses statuses, InstanceKey key) {
         RecoveryHistory history = state.recoveries();
-        return Optional.ofNullable(state.metadata().tags().get(key))
-                .flatMap(PendingUndo::inTags)
+        return state.recordOf(key)
+                .get(PendingUndo.class)
                 .filter(tag -> history.byUidOrNumber(Long.toString(tag.recoveryId()))
                         .map(recovery -> recovery.failure().key().equals(key))
                         .orElse(true))

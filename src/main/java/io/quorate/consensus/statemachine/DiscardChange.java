@@ -1,8 +1,8 @@
 package io.quorate.consensus.statemachine;
 
 import io.quorate.model.Discard;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ReplicationGap;
 import java.time.Instant;
 
 /** Changes to the {@link Discards}. */
@@ -67,11 +67,8 @@ public sealed interface DiscardChange extends Change {
         public Transition applyTo(ReplicatedState state) {
             Transition settled = store(state, state.metadata().discardRecords().withoutHolder(server));
             return hasDiverged
-                    ? new MetadataChange.PutTag(
-                                    server,
-                                    ReplicationGap.TAG,
-                                    ReplicationGap.diverged().tagValue())
-                            .applyTo(settled.state())
+                    ? Transition.done(
+                            settled.state().withEntry(server, IncompleteData.of(IncompleteData.Cause.DIVERGED)))
                     : settled;
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.consensus.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.model.InstanceKey;
 import java.time.Instant;
 
 /**
@@ -60,7 +61,13 @@ public sealed interface HousekeepingChange extends Change {
     record ActivateFormat(int version) implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ReplicatedState activated = state.withFormat(version);
+            ServerMetadata metadata = state.metadata();
+            if (version >= Formats.V9) {
+                for (InstanceKey server : state.metadata().storedTags().keySet()) {
+                    metadata = metadata.withTagsMigrated(server);
+                }
+            }
+            ReplicatedState activated = state.withFormat(version).with(metadata);
             return Transition.done(
                     version >= Formats.V5
                             ? activated.with(activated.recoveries().withRecoverySequence())

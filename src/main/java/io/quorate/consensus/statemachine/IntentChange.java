@@ -85,9 +85,8 @@ public sealed interface IntentChange extends Change {
                 return outdated(state, primary);
             }
             String uid = expected.recoveryUid();
-            return new MetadataChange.PutTag(
-                            primary, LostCommits.TAG, new LostCommits(LostCommits.Certainty.KNOWN, uid).toTag())
-                    .applyTo(state.with(state.recoveries()
+            return Transition.done(state.withEntry(primary, new LostCommits(LostCommits.Certainty.KNOWN, uid))
+                    .with(state.recoveries()
                             .withRecoveries(
                                     recovery -> recovery.uid().equals(uid),
                                     recovery ->

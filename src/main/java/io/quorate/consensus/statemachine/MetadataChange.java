@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import org.pcollections.TreePMap;
 
 /** Changes to the {@link ServerMetadata}. */
 public sealed interface MetadataChange extends Change {
@@ -205,14 +204,12 @@ public sealed interface MetadataChange extends Change {
         }
     }
 
-    /** Sets or replaces one tag; the value may be empty. */
+    /** Sets or replaces one tag; the value may be empty. Since log format 9, a reserved tag is stored as an entry of the record. */
     record PutTag(InstanceKey key, String name, String value) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.metadata();
-            SortedMap<String, String> tags = metadata.tags().getOrDefault(key, TreePMap.empty());
-            return Transition.done(state.with(metadata.withTags(
-                    ServerMetadata.plus(metadata.tags(), key, ServerMetadata.plus(tags, name, value)))));
+            ServerMetadata tagged = state.metadata().withTag(key, name, value);
+            return Transition.done(state.with(state.format() >= Formats.V9 ? tagged.withTagsMigrated(key) : tagged));
         }
     }
 
@@ -220,14 +217,8 @@ public sealed interface MetadataChange extends Change {
     record DeleteTag(InstanceKey key, String name) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.metadata();
-            SortedMap<String, String> remaining =
-                    ServerMetadata.minus(metadata.tags().getOrDefault(key, TreePMap.empty()), name);
             return Transition.done(state.with(state.clusterIntents().withTagRemoved(key, name))
-                    .with(metadata.withTags(
-                            remaining.isEmpty()
-                                    ? ServerMetadata.minus(metadata.tags(), key)
-                                    : ServerMetadata.plus(metadata.tags(), key, remaining))));
+                    .with(state.metadata().withoutTag(key, name)));
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -320,8 +319,9 @@ public sealed interface RecoveryChange extends Change {
                     .withStep(uid, at, "the cost is corrected. " + cost.describe()));
             return recovery.successor()
                     .filter(successor -> cost.verdict() == RecoveryCost.Verdict.NOTHING_LOST
-                            && LostCommits.inTags(state.metadata().tags().getOrDefault(successor, new TreeMap<>()))
-                                    .filter(tag -> tag.recoveryUid().equals(uid))
+                            && state.recordOf(successor)
+                                    .get(LostCommits.class)
+                                    .filter(loss -> loss.recoveryUid().equals(uid))
                                     .isPresent())
                     .map(successor -> new MetadataChange.DeleteTag(successor, LostCommits.TAG).applyTo(corrected))
                     .orElseGet(() -> Transition.done(corrected));

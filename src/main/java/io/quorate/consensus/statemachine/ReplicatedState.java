@@ -2,9 +2,13 @@ package io.quorate.consensus.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.intent.ClusterIntent;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,6 +114,19 @@ public record ReplicatedState(
     public Optional<ClusterIntent> intentOf(InstanceKey server) {
         return DerivedIntents.changing(this, recoveries.serverStatuses(), server)
                 .or(() -> clusterIntents().ofPrimary(server));
+    }
+
+    public ServerRecord recordOf(InstanceKey server) {
+        return metadata.recordOf(server);
+    }
+
+    /** Stores the entry in the form that every node of the current log format reads. */
+    ReplicatedState withEntry(InstanceKey server, RecordEntry entry) {
+        return with(
+                format() >= Formats.V9
+                        ? metadata.withEntry(server, entry)
+                        : metadata.withTag(
+                                server, ReservedTags.of(entry.getClass()).name(), TagText.format(entry)));
     }
 
     /** The log format in use (see {@link Formats}); never decreases. */

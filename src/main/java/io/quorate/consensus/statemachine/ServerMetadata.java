@@ -2,6 +2,8 @@ package io.quorate.consensus.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
@@ -9,6 +11,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Maintenance;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.ServerRecord;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,7 +20,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
@@ -25,24 +31,27 @@ import org.pcollections.TreePMap;
  * stay until housekeeping removes them, so readers must check the time.
  *
  * @param nextMaintenanceId the ID of the next maintenance
+ * @param storedTags the operators' tags. Before log format 9, the entries of the servers' records are stored here too
  * @param hostnameOverrides the host name that replicas use for a server instead of its own name
  * @param aliasOverrides manual aliases by cluster name
  * @param permanentRules promotion rules that do not expire. A rule in {@code candidates} overrides them until it
  *     expires. Absent while empty, so that nodes without log format 5 can read the snapshot
  * @param losslessEnds the evidence about failed lossless primaries that have not rejoined. Absent while empty; needs log format 8
  * @param discards empty while there is no record, which needs format 8; read {@link #discardRecords()} instead
+ * @param records absent while empty; needs log format 9. Read {@link #recordOf} instead
  */
 public record ServerMetadata(
         SortedMap<InstanceKey, Downtime> downtimes,
         SortedMap<InstanceKey, Maintenance> maintenances,
         SortedMap<InstanceKey, Candidate> candidates,
-        SortedMap<InstanceKey, SortedMap<String, String>> tags,
+        @JsonProperty("tags") SortedMap<InstanceKey, SortedMap<String, String>> storedTags,
         @JsonProperty("unresolved") SortedMap<InstanceKey, String> hostnameOverrides,
         SortedMap<String, String> aliasOverrides,
         long nextMaintenanceId,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, PromotionRule> permanentRules,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, LosslessEnd> losslessEnds,
-        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Discards> discards) {
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Discards> discards,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, ServerRecord> records) {
 
     /** A registered promotion rule and when it was last registered. */
     public record Candidate(PromotionRule rule, Instant registeredAt) {}
@@ -57,13 +66,15 @@ public record ServerMetadata(
             1,
             TreePMap.empty(),
             TreePMap.empty(),
-            Optional.empty());
+            Optional.empty(),
+            TreePMap.empty());
 
     public ServerMetadata {
         downtimes = TrackedMap.of(downtimes);
         maintenances = TrackedMap.of(maintenances);
         candidates = TrackedMap.of(candidates);
-        tags = TrackedMap.of(tags);
+        storedTags = TrackedMap.of(storedTags);
+        records = TrackedMap.of(Objects.requireNonNullElse(records, TreePMap.empty()));
         hostnameOverrides = PersistentCollections.map(hostnameOverrides);
         aliasOverrides = PersistentCollections.map(aliasOverrides);
         permanentRules = PersistentCollections.map(Objects.requireNonNullElse(permanentRules, TreePMap.empty()));
@@ -88,12 +99,13 @@ public record ServerMetadata(
 
     /** The metadata of one server, as annotations for a topology. */
     Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
-        SortedMap<String, String> serverTags = tags.get(key);
+
         Downtime downtime = downtimes.get(key);
         boolean mayReissueGtids = discardRecords().barsPromotionOf(key);
         if (clusterDowntime.isEmpty()
                 && !mayReissueGtids
-                && serverTags == null
+                && !storedTags.containsKey(key)
+                && !records.containsKey(key)
                 && downtime == null
                 && !maintenances.containsKey(key)
                 && !candidates.containsKey(key)
@@ -109,10 +121,31 @@ public record ServerMetadata(
                 Optional.ofNullable(candidates.get(key))
                         .map(Candidate::rule)
                         .or(() -> Optional.ofNullable(permanentRules.get(key))),
-                serverTags == null ? TreePMap.empty() : serverTags,
+                storedTagsOf(key),
+                recordOf(key),
                 hostnameOverrides.getOrDefault(key, ""),
                 losslessEndOf(key),
                 mayReissueGtids);
+    }
+
+    public ServerRecord recordOf(InstanceKey server) {
+        return ReservedTags.addTo(storedRecordOf(server), server, storedTagsOf(server));
+    }
+
+    /** The servers that have a tag or a record. */
+    public SortedSet<InstanceKey> taggedServers() {
+        SortedSet<InstanceKey> servers = new TreeSet<>(storedTags.keySet());
+        servers.addAll(records.keySet());
+        return servers;
+    }
+
+    /** The server's tags as the API shows them, with the entries of its record. */
+    public SortedMap<String, String> tagsOf(InstanceKey server) {
+        return ReservedTags.view(storedTagsOf(server), storedRecordOf(server));
+    }
+
+    private SortedMap<String, String> storedTagsOf(InstanceKey server) {
+        return storedTags.getOrDefault(server, TreePMap.empty());
     }
 
     public Optional<LosslessEnd> losslessEndOf(InstanceKey server) {
@@ -126,7 +159,8 @@ public record ServerMetadata(
         MapDifference.collectChangedKeys(changedServers, before.maintenances, maintenances);
         MapDifference.collectChangedKeys(changedServers, before.candidates, candidates);
         MapDifference.collectChangedKeys(changedServers, before.permanentRules, permanentRules);
-        MapDifference.collectChangedKeys(changedServers, before.tags, tags);
+        MapDifference.collectChangedKeys(changedServers, before.storedTags, storedTags);
+        MapDifference.collectChangedKeys(changedServers, before.records, records);
         MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
         MapDifference.collectChangedKeys(changedServers, before.losslessEnds, losslessEnds);
         MapDifference.collectChangedKeys(
@@ -141,17 +175,10 @@ public record ServerMetadata(
     }
 
     ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> newMaintenances, long nextId) {
-        return new ServerMetadata(
-                downtimes,
-                newMaintenances,
-                candidates,
-                tags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextId,
-                permanentRules,
-                losslessEnds,
-                discards);
+        return edited(draft -> {
+            draft.maintenances = newMaintenances;
+            draft.nextMaintenanceId = nextId;
+        });
     }
 
     ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
@@ -162,8 +189,47 @@ public record ServerMetadata(
         return edited(draft -> draft.permanentRules = newRules);
     }
 
-    ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
-        return edited(draft -> draft.tags = newTags);
+    ServerMetadata withTag(InstanceKey server, String name, String value) {
+        ServerMetadata without = withoutTag(server, name);
+        return without.withServer(
+                server, plus(without.storedTagsOf(server), name, value), without.storedRecordOf(server));
+    }
+
+    /** Also removes the entry that the tag shows. */
+    ServerMetadata withoutTag(InstanceKey server, String name) {
+        ServerRecord record = storedRecordOf(server);
+        return withServer(
+                server,
+                minus(storedTagsOf(server), name),
+                ReservedTags.find(name).map(row -> record.without(row.type())).orElse(record));
+    }
+
+    ServerMetadata withEntry(InstanceKey server, RecordEntry entry) {
+        return withServer(
+                server,
+                minus(storedTagsOf(server), ReservedTags.of(entry.getClass()).name()),
+                storedRecordOf(server).with(entry));
+    }
+
+    /** Turns the server's reserved tags into entries. A value that Quorate has not written stays as it is. */
+    ServerMetadata withTagsMigrated(InstanceKey server) {
+        ServerMetadata migrated = withoutTag(server, ReservedTags.OBSOLETE);
+        for (Map.Entry<String, String> tag : storedTagsOf(server).entrySet()) {
+            RecordEntry entry = TagText.parse(tag.getKey(), tag.getValue()).orElse(null);
+            migrated = entry == null ? migrated : migrated.withEntry(server, entry);
+        }
+        return migrated;
+    }
+
+    private ServerRecord storedRecordOf(InstanceKey server) {
+        return records.getOrDefault(server, ServerRecord.EMPTY);
+    }
+
+    private ServerMetadata withServer(InstanceKey server, SortedMap<String, String> tags, ServerRecord record) {
+        return edited(draft -> {
+            draft.storedTags = tags.isEmpty() ? minus(storedTags, server) : plus(storedTags, server, tags);
+            draft.records = record.entries().isEmpty() ? minus(records, server) : plus(records, server, record);
+        });
     }
 
     /** @param end empty to remove the record */
@@ -186,17 +252,11 @@ public record ServerMetadata(
 
     /** Removes expired downtimes, maintenance locks and promotion rules. */
     ServerMetadata withoutExpired(Instant now, Instant promotionRuleCutoff) {
-        return new ServerMetadata(
-                filtered(downtimes, d -> d.isActiveAt(now)),
-                filtered(maintenances, m -> m.isActiveAt(now)),
-                filtered(candidates, c -> c.registeredAt().isAfter(promotionRuleCutoff)),
-                tags,
-                hostnameOverrides,
-                aliasOverrides,
-                nextMaintenanceId,
-                permanentRules,
-                losslessEnds,
-                discards);
+        return edited(draft -> {
+            draft.downtimes = filtered(downtimes, d -> d.isActiveAt(now));
+            draft.maintenances = filtered(maintenances, m -> m.isActiveAt(now));
+            draft.candidates = filtered(candidates, c -> c.registeredAt().isAfter(promotionRuleCutoff));
+        });
     }
 
     private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {
@@ -216,20 +276,22 @@ public record ServerMetadata(
                 draft.downtimes,
                 draft.maintenances,
                 draft.candidates,
-                draft.tags,
+                draft.storedTags,
                 draft.hostnameOverrides,
                 draft.aliasOverrides,
                 draft.nextMaintenanceId,
                 draft.permanentRules,
                 draft.losslessEnds,
-                draft.discards);
+                draft.discards,
+                draft.records);
     }
 
     private final class Draft {
         SortedMap<InstanceKey, Downtime> downtimes = ServerMetadata.this.downtimes;
         SortedMap<InstanceKey, Maintenance> maintenances = ServerMetadata.this.maintenances;
         SortedMap<InstanceKey, Candidate> candidates = ServerMetadata.this.candidates;
-        SortedMap<InstanceKey, SortedMap<String, String>> tags = ServerMetadata.this.tags;
+        SortedMap<InstanceKey, SortedMap<String, String>> storedTags = ServerMetadata.this.storedTags;
+        SortedMap<InstanceKey, ServerRecord> records = ServerMetadata.this.records;
         SortedMap<InstanceKey, String> hostnameOverrides = ServerMetadata.this.hostnameOverrides;
         SortedMap<String, String> aliasOverrides = ServerMetadata.this.aliasOverrides;
         long nextMaintenanceId = ServerMetadata.this.nextMaintenanceId;

@@ -26,7 +26,9 @@ import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry;
 import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,6 +79,8 @@ public final class StateCodec {
         names.put("set-permanent-rule", MetadataChange.SetPermanentRule.class);
         names.put("put-instance-tag", MetadataChange.PutTag.class);
         names.put("delete-instance-tag", MetadataChange.DeleteTag.class);
+        names.put("put-record-entry", RecordChange.PutEntry.class);
+        names.put("remove-record-entry", RecordChange.RemoveEntry.class);
         names.put("register-hostname-unresolve", MetadataChange.SetHostnameOverride.class);
         names.put("set-cluster-alias-manual-override", MetadataChange.SetAliasOverride.class);
         names.put("register-failure-detection", RecoveryChange.RegisterDetection.class);
@@ -175,6 +179,7 @@ public final class StateCodec {
         CBORMapper mapper = CBORMapper.builder(factory)
                 .addModules(new Jdk8Module(), new JavaTimeModule(), module)
                 .addMixIn(Change.class, ChangeTypeMixin.class)
+                .addMixIn(RecordEntry.class, EntryTypeMixin.class)
                 .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
                 .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
                 .visibility(PropertyAccessor.CREATOR, JsonAutoDetect.Visibility.ANY)
@@ -182,6 +187,7 @@ public final class StateCodec {
                 .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
                 .build();
         NAMES.forEach((name, type) -> mapper.registerSubtypes(new NamedType(type, name)));
+        ReservedTags.rows().forEach(row -> mapper.registerSubtypes(new NamedType(row.type(), row.name())));
         return mapper;
     }
 
@@ -279,6 +285,9 @@ public final class StateCodec {
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "op")
     private interface ChangeTypeMixin {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "tag")
+    private interface EntryTypeMixin {}
 
     private static final class KeyWriter extends JsonSerializer<InstanceKey> {
         @Override

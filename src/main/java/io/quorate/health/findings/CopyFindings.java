@@ -1,9 +1,9 @@
 package io.quorate.health.findings;
 
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.findings.FindingCode;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,8 +32,8 @@ final class CopyFindings {
         Stream.concat(
                         facts.topology().members().stream().filter(server -> !facts.isLeftBehind(server.key())),
                         facts.leftBehind().stream().map(server -> server.member()))
-                .forEach(server -> PendingCopy.inTags(server.annotations().tags())
-                        .ifPresent(copy -> add(findings, facts, server, copy)));
+                .forEach(server ->
+                        server.record().get(PendingCopy.class).ifPresent(copy -> add(findings, facts, server, copy)));
     }
 
     private static void add(List<DraftFinding> findings, ClusterFacts facts, Member server, PendingCopy copy) {

@@ -2,6 +2,7 @@ package io.quorate.health.findings;
 
 import io.quorate.model.DataErrors;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.findings.FindingCode;
 import java.util.Optional;
 
@@ -19,6 +20,6 @@ final class DataErrorFindings {
                         FindingCode.DATA_ERROR,
                         server,
                         message,
-                        Actions.showServer(remedy + " After a repair, remove its tag " + DataErrors.TAG + ".")));
+                        Actions.showServer(remedy + " After a repair, remove its tag " + DataError.TAG + ".")));
     }
 }

@@ -40,7 +40,9 @@ final class LossFindings {
     private static Optional<RecoveryCost> alarmingCost(RecoveryRecord recovery, Member successor) {
         boolean isStated =
                 recovery.result().flatMap(RecoveryRecord.Result::cost).isPresent();
-        boolean isTagged = LostCommits.inTags(successor.annotations().tags())
+        boolean isTagged = successor
+                .record()
+                .get(LostCommits.class)
                 .filter(tag -> tag.recoveryUid().equals(recovery.uid()))
                 .isPresent();
         return recovery.cost()

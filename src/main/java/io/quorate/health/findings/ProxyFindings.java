@@ -3,7 +3,7 @@ package io.quorate.health.findings;
 import static io.quorate.model.health.Condition.UNREACHED_BY_PROXY;
 
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.UnreachedByProxy;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -83,7 +83,7 @@ final class ProxyFindings {
     private static List<DraftFinding> unreachedReplicas(ClusterFacts facts) {
         List<DraftFinding> findings = new ArrayList<>();
         for (Member member : facts.topology().members()) {
-            if (member.depth() > 0 && member.annotations().tags().containsKey(ReservedTags.UNREACHED_BY_PROXY_TAG)) {
+            if (member.depth() > 0 && member.record().has(UnreachedByProxy.class)) {
                 ServerVerdict verdict = ServerVerdict.of(member, facts.topology(), facts.now());
                 verdict.reasons(Use.FAILOVER).stream()
                         .filter(reason -> reason.condition() == UNREACHED_BY_PROXY && verdict.allows(Use.FAILOVER))

@@ -11,11 +11,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationGaps;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.findings.FindingAction;
@@ -104,8 +105,8 @@ final class ServerRules {
                 && facts.leftBehind().isEmpty()
                 && facts.activeRecoveries().isEmpty()
                 && !facts.isPrimaryByHistory().test(key)
-                && !server.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG)
-                && !server.annotations().tags().containsKey(ReservedTags.ISOLATION_FENCE);
+                && !server.record().has(WritableBeforeRestart.class)
+                && !server.record().has(IsolationFence.class);
     }
 
     private DraftFinding failedProbe() {
@@ -292,7 +293,8 @@ final class ServerRules {
                 .filter(DiagnosisCode.PRIMARY_IDENTITY_CHANGED::equals)
                 .flatMap(this::commandFor)
                 .or(
-                        () -> PendingUndo.inTags(server.annotations().tags())
+                        () -> server.record()
+                                .get(PendingUndo.class)
                                 .map(
                                         undo -> Actions.showServer(
                                                 "The replica that recovery " + undo.recoveryId()

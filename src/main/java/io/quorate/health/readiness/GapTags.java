@@ -1,6 +1,6 @@
 package io.quorate.health.readiness;
 
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -44,11 +44,11 @@ final class GapTags {
      *
      * @param hasNewProbe false for a server that has no new probe; its earlier findings are kept unchanged
      */
-    synchronized List<MetadataChange> tagChanges(Collection<Topology> clusters, Predicate<Member> hasNewProbe) {
+    synchronized List<RecordChange> tagChanges(Collection<Topology> clusters, Predicate<Member> hasNewProbe) {
         Map<InstanceKey, GapObservation> nextGapObservations = new HashMap<>();
         Map<InstanceKey, Instance> nextProbesWithoutSource = new HashMap<>();
         Map<InstanceKey, Instance> nextProbesWithOwnGap = new HashMap<>();
-        List<MetadataChange> tagChanges = new ArrayList<>();
+        List<RecordChange> tagChanges = new ArrayList<>();
         for (Topology topology : clusters) {
             for (Member member : topology.members()) {
                 if (!member.isLastCheckValid()) {
@@ -69,8 +69,7 @@ final class GapTags {
                 Optional<ReplicationGap> skippedGap = gapSkippedAtReplicationStart(member, server, topology);
                 if (!server.isReplica() && server.version().isMariaDb()) {
                     nextProbesWithoutSource.put(member.key(), server);
-                } else if (skippedGap.isPresent()
-                        && !member.annotations().tags().containsKey(ReplicationGap.TAG)) {
+                } else if (skippedGap.isPresent() && !member.record().has(IncompleteData.class)) {
                     // Keep the earlier probe until the tag is stored, because the proposal can fail.
                     nextProbesWithoutSource.put(member.key(), probesWithoutSource.getOrDefault(member.key(), server));
                 }
@@ -158,7 +157,7 @@ final class GapTags {
      */
     private Optional<ReplicationGap> divergenceByLocalWrite(
             Member member, Instance server, Map<InstanceKey, Instance> nextProbesWithOwnGap) {
-        ReplicationGap gap = ReplicationGap.fromTag(member.annotations())
+        ReplicationGap gap = IncompleteData.recordedGap(member)
                 .filter(tagged -> !tagged.reusableBy(server).isEmpty())
                 .orElse(null);
         if (gap == null) {
@@ -183,11 +182,11 @@ final class GapTags {
      * The change to the server's tag, if any. If the server is also incomplete for another reason, such as a filter,
      * the tag gets a value without GTIDs. Such a tag is never removed automatically.
      */
-    private static Optional<MetadataChange> tagChange(
+    private static Optional<RecordChange> tagChange(
             Member member, Instance server, Topology topology, Optional<ReplicationGap> detectedGap) {
-        Optional<ReplicationGap> taggedGap = ReplicationGap.fromTag(member.annotations());
+        Optional<ReplicationGap> taggedGap = IncompleteData.recordedGap(member);
         if (taggedGap.isEmpty()) {
-            boolean hasOtherReason = member.annotations().tags().containsKey(ReplicationGap.TAG);
+            boolean hasOtherReason = member.record().has(IncompleteData.class);
             return detectedGap.map(
                     gap -> putGapTag(member, hasOtherReason ? ReplicationGap.withUnknownTransactions() : gap));
         }
@@ -203,10 +202,11 @@ final class GapTags {
                 .filter(gap -> gap.isFilledOn(server))
                 .map(filledGap -> detectedGap
                         .map(gap -> putGapTag(member, gap))
-                        .orElseGet(() -> new MetadataChange.DeleteTag(member.key(), ReplicationGap.TAG)));
+                        .orElseGet(() -> RecordChange.remove(member.key(), member.record(), IncompleteData.class)
+                                .orElseThrow()));
     }
 
-    private static MetadataChange putGapTag(Member member, ReplicationGap gap) {
-        return new MetadataChange.PutTag(member.key(), ReplicationGap.TAG, gap.tagValue());
+    private static RecordChange putGapTag(Member member, ReplicationGap gap) {
+        return RecordChange.put(member, IncompleteData.of(gap));
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.health.readiness;
 
 import io.quorate.base.concurrent.Scheduler;
 import io.quorate.consensus.log.ReplicatedLog;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Member;
@@ -54,16 +54,16 @@ public final class IncompleteDataTags {
         });
     }
 
-    static List<MetadataChange.PutTag> tagsToAdd(Topology topology, Predicate<Member> hasNewProbe) {
-        List<MetadataChange.PutTag> tags = new ArrayList<>();
+    static List<RecordChange> tagsToAdd(Topology topology, Predicate<Member> hasNewProbe) {
+        List<RecordChange> tags = new ArrayList<>();
         for (Member member : topology.members()) {
             if (hasNewProbe.test(member)
                     && member.isLastCheckValid()
-                    && !member.annotations().tags().containsKey(IncompleteData.TAG)
+                    && !member.record().has(IncompleteData.class)
                     && topology.primary()
                             .flatMap(primary -> IncompleteData.describeFilterBetween(member, primary, topology))
                             .isPresent()) {
-                tags.add(new MetadataChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED));
+                tags.add(RecordChange.put(member, IncompleteData.of(IncompleteData.Cause.FILTERED)));
             }
         }
         return tags;

@@ -1,14 +1,16 @@
 package io.quorate.health.readiness;
 
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ProxyStatuses;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.UnreachedByProxy;
 import io.quorate.model.proxies.ProxyStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,23 +25,25 @@ final class ProxyTags {
 
     private Map<InstanceKey, Integer> checksWithoutStatus = Map.of();
 
-    List<MetadataChange> changes(Collection<ClusterView> clusters, ProxyStatuses statuses) {
-        List<MetadataChange> changes = new ArrayList<>();
+    List<RecordChange> changes(Collection<ClusterView> clusters, ProxyStatuses statuses) {
+        List<RecordChange> changes = new ArrayList<>();
         Map<InstanceKey, Integer> counts = new HashMap<>();
         for (ClusterView cluster : clusters) {
             List<ProxyStatus> proxies = statuses.ofCluster(cluster.alias());
             for (Member member : cluster.topology().members()) {
-                String stored = member.annotations().tags().getOrDefault(ReservedTags.UNREACHED_BY_PROXY_TAG, "");
+                SortedSet<String> stored = member.record()
+                        .get(UnreachedByProxy.class)
+                        .map(UnreachedByProxy::proxies)
+                        .orElseGet(Collections::emptySortedSet);
                 if (stored.isEmpty() && proxies.isEmpty()) {
                     continue;
                 }
-                String wanted = String.join(",", proxiesThatLack(member.key(), stored, proxies, counts));
+                SortedSet<String> wanted = proxiesThatLack(member.key(), stored, proxies, counts);
                 if (!wanted.equals(stored)) {
                     changes.add(
                             wanted.isEmpty()
-                                    ? new MetadataChange.DeleteTag(member.key(), ReservedTags.UNREACHED_BY_PROXY_TAG)
-                                    : new MetadataChange.PutTag(
-                                            member.key(), ReservedTags.UNREACHED_BY_PROXY_TAG, wanted));
+                                    ? new RemoveEntry(member.key(), new UnreachedByProxy(stored))
+                                    : RecordChange.put(member, new UnreachedByProxy(wanted)));
                 }
             }
         }
@@ -49,8 +53,8 @@ final class ProxyTags {
 
     /** A proxy that does not answer keeps its last result. */
     private SortedSet<String> proxiesThatLack(
-            InstanceKey server, String stored, List<ProxyStatus> proxies, Map<InstanceKey, Integer> counts) {
-        SortedSet<String> names = new TreeSet<>(stored.isEmpty() ? List.of() : List.of(stored.split(",", -1)));
+            InstanceKey server, SortedSet<String> stored, List<ProxyStatus> proxies, Map<InstanceKey, Integer> counts) {
+        SortedSet<String> names = new TreeSet<>(stored);
         List<String> known = proxies.stream().map(ProxyStatus::name).toList();
         if (!known.containsAll(names)) {
             int count = checksWithoutStatus.getOrDefault(server, 0) + 1;

@@ -1,24 +1,26 @@
 package io.quorate.health.readiness;
 
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.consensus.statemachine.RecoveryHistory;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.diagnose.analysis.Diagnosis;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.IntactRestart;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryKind;
-import io.quorate.model.ReplicationGap;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,14 +29,10 @@ import java.util.Optional;
  */
 final class ReusedGtidTags {
 
-    /** What is known about a failed primary's transactions. It is of no use once that server has rejoined. */
-    private static final List<String> TAGS_OF_FORMER_PRIMARIES =
-            List.of(LostTransactions.INTACT_TAG, ReservedTags.LOSSLESS_UNTIL_TAG);
-
     private ReusedGtidTags() {}
 
-    static List<MetadataChange> changes(FleetView fleet) {
-        List<MetadataChange> changes = new ArrayList<>();
+    static List<RecordChange> changes(FleetView fleet) {
+        List<RecordChange> changes = new ArrayList<>();
         RecoveryHistory history = fleet.state().recoveries();
         for (ClusterView cluster : fleet.clusters()) {
             for (Diagnosis diagnosis : cluster.diagnoses()) {
@@ -42,18 +40,18 @@ final class ReusedGtidTags {
                 intactRestartChange(diagnosis, cluster, history).ifPresent(changes::add);
             }
             for (Member member : cluster.topology().members()) {
-                if (LostTransactions.isTaggedWithReusedGtids(member) && isObsolete(member, cluster, history)) {
-                    changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG));
+                if (member.record().has(ReusedGtids.class) && isObsolete(member, cluster, history)) {
+                    RecordChange.remove(member.key(), member.record(), ReusedGtids.class)
+                            .ifPresent(changes::add);
                 }
-                for (String tag : TAGS_OF_FORMER_PRIMARIES) {
-                    if (member.annotations().tags().containsKey(tag)
-                            && !isBeingReplaced(member.key(), history)
-                            && history.serverStatuses()
-                                    .of(member.key())
-                                    .filter(ServerStatus::isUnresolved)
-                                    .isEmpty()) {
-                        changes.add(new MetadataChange.DeleteTag(member.key(), tag));
-                    }
+                if (member.record().has(IntactRestart.class)
+                        && !isBeingReplaced(member.key(), history)
+                        && history.serverStatuses()
+                                .of(member.key())
+                                .filter(ServerStatus::isUnresolved)
+                                .isEmpty()) {
+                    RecordChange.remove(member.key(), member.record(), IntactRestart.class)
+                            .ifPresent(changes::add);
                 }
             }
         }
@@ -61,7 +59,7 @@ final class ReusedGtidTags {
             if (status.isFenced()) {
                 fleet.member(status.key())
                         .filter(member -> member.isLastCheckValid()
-                                && !LostTransactions.isTaggedWithReusedGtids(member)
+                                && !member.record().has(ReusedGtids.class)
                                 && !PendingCopy.mayResetBinaryLogOf(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
@@ -71,12 +69,12 @@ final class ReusedGtidTags {
         return changes;
     }
 
-    private static void addChanges(Diagnosis diagnosis, List<MetadataChange> changes) {
+    private static void addChanges(Diagnosis diagnosis, List<RecordChange> changes) {
         Member member = diagnosis.facts().member();
         if (diagnosis.facts().hasDiverged()) {
             changes.add(putDivergedTag(member));
         }
-        if (!LostTransactions.isTaggedWithReusedGtids(member)) {
+        if (!member.record().has(ReusedGtids.class)) {
             diagnosis
                     .facts()
                     .reusedGtids()
@@ -85,18 +83,18 @@ final class ReusedGtidTags {
     }
 
     /** The replicas may fetch a restarted primary's new commits before its failover freezes them. Those are no reused GTIDs. */
-    private static Optional<MetadataChange> intactRestartChange(
+    private static Optional<RecordChange> intactRestartChange(
             Diagnosis diagnosis, ClusterView cluster, RecoveryHistory history) {
         Member server = diagnosis.facts().member();
         InstanceKey key = server.key();
         if (!isBeingReplaced(key, history)
-                || LostTransactions.isTaggedAsIntact(server)
+                || LostTransactions.hasIntactRestart(server)
                 || !diagnosis.facts().hasRestartedIntact(cluster.topology().replicasOf(key))) {
             return Optional.empty();
         }
         return server.instance()
                 .flatMap(instance -> instance.gtid().binlogStart())
-                .map(start -> new MetadataChange.PutTag(key, LostTransactions.INTACT_TAG, start.id()));
+                .map(start -> RecordChange.put(server, new IntactRestart(start.id())));
     }
 
     private static boolean isBeingReplaced(InstanceKey server, RecoveryHistory history) {
@@ -108,7 +106,7 @@ final class ReusedGtidTags {
     /** A replica that returns after the failover connects to the fenced server by itself. */
     private static List<Member> divergedReplicas(InstanceKey fencedServer, FleetView fleet) {
         Instance source = fleet.member(fencedServer)
-                .filter(LostTransactions::isTaggedWithReusedGtids)
+                .filter(member -> member.record().has(ReusedGtids.class))
                 .flatMap(Member::instance)
                 .orElse(null);
         if (source == null) {
@@ -116,17 +114,16 @@ final class ReusedGtidTags {
         }
         return fleet.clusterOf(fencedServer).stream()
                 .flatMap(cluster -> cluster.topology().replicasOf(fencedServer).stream())
-                .filter(replica -> replica.isLastCheckValid()
-                        && !replica.annotations().tags().containsKey(ReplicationGap.TAG))
+                .filter(replica ->
+                        replica.isLastCheckValid() && !replica.record().has(IncompleteData.class))
                 .filter(replica -> replica.instance()
                         .flatMap(server -> LostTransactions.assignedSinceStart(source, server))
                         .isPresent())
                 .toList();
     }
 
-    private static MetadataChange putDivergedTag(Member replica) {
-        return new MetadataChange.PutTag(
-                replica.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue());
+    private static RecordChange putDivergedTag(Member replica) {
+        return RecordChange.put(replica, IncompleteData.of(IncompleteData.Cause.DIVERGED));
     }
 
     private static Optional<GtidSet> gtidsReusedByFencedServer(
@@ -155,16 +152,14 @@ final class ReusedGtidTags {
 
     /** If no replica is, a change of leader has lost the knowledge of which one holds the lost transactions. */
     private static boolean isMarkedOrCopied(Member replica) {
-        Map<String, String> tags = replica.annotations().tags();
-        return tags.containsKey(ReplicationGap.TAG)
-                || Optional.ofNullable(tags.get(PendingCopy.FINISHED_TAG))
-                        .filter(tag -> PendingCopy.parse(tag)
-                                .filter(PendingCopy::isRewind)
-                                .isEmpty())
+        return replica.record().has(IncompleteData.class)
+                || replica.record()
+                        .get(LastCopy.class)
+                        .filter(last -> !last.copy().isRewind())
                         .isPresent();
     }
 
-    private static MetadataChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {
-        return new MetadataChange.PutTag(server, LostTransactions.REUSED_TAG, reusedGtids.toLine());
+    private static RecordChange putReusedGtidsTag(InstanceKey server, GtidSet reusedGtids) {
+        return new PutEntry(server, Optional.empty(), new ReusedGtids(Optional.of(reusedGtids)));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.http.v2;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.http.HttpSettings;
 import io.quorate.model.Instance;
@@ -88,7 +89,7 @@ public final class InstanceFilter {
             throw Rejected.invalidParameter(TAG.name(), selector, "name, name=value, ~name or ~name=value");
         }
         return knownServer -> {
-            Map<String, String> tags = knownServer.member().annotations().tags();
+            Map<String, String> tags = ReservedTags.view(knownServer.member().annotations());
             String actualValue = tags.get(name);
             return separatorIndex < 0
                     ? (actualValue != null) != negated

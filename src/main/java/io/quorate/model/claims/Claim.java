@@ -23,9 +23,6 @@ public record Claim(
         Set<InstanceKey> servers,
         Optional<Instant> expiry) {
 
-    /** The tag of a server whose copy has not finished. */
-    public static final String COPY_TAG = "copy-pending";
-
     /** The claim that the recovery holds while it runs. */
     public static Claim of(RecoveryRecord recovery) {
         return new Claim(

@@ -1,19 +1,28 @@
 package io.quorate.model.health;
 
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
-import io.quorate.model.LostTransactions;
-import io.quorate.model.OriginalNetTimeout;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.RecordEntry.DataError;
+import io.quorate.model.RecordEntry.IntactRestart;
+import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.PendingRestart;
+import io.quorate.model.RecordEntry.PendingSemiSync;
+import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecordEntry.ReplacedSource;
+import io.quorate.model.RecordEntry.RetainedGtids;
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.RecordEntry.UnreachedByProxy;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.RelaxedSyncing;
 import io.quorate.model.RepairProgress;
-import io.quorate.model.ReservedTags;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +38,7 @@ public enum Condition {
     UNREACHABLE("it is unreachable"),
     MUST_NOT("its promotion rule is must_not"),
     IGNORED_HOST("it matches PromotionIgnoreHostnameFilters"),
-    COPY_PENDING("its data may be incomplete, because a copy or rewind has not finished", "copy-pending"),
+    COPY_PENDING("its data may be incomplete, because a copy or rewind has not finished", PendingCopy.class),
     FREE_GTIDS("it would issue the GTIDs of discarded transactions again"),
     BINLOG_SERVER("it is a binlog server"),
     MULTI_SOURCE("it has several replication channels"),
@@ -42,21 +51,21 @@ public enum Condition {
     LAGGING("its lag is above the limit, or unknown"),
     ERRANT_TRANSACTIONS("it has errant transactions"),
     SKIPS_ERRORS("its applier can skip changes"),
-    DATA_ERROR("replication to it has failed with a data error", DataErrors.TAG),
+    DATA_ERROR("replication to it has failed with a data error", DataError.class),
     OFFLINE_MODE("it refuses clients (offline_mode is ON)"),
-    UNREACHED_BY_PROXY("a proxy cannot reach it", ReservedTags.UNREACHED_BY_PROXY_TAG),
+    UNREACHED_BY_PROXY("a proxy cannot reach it", UnreachedByProxy.class),
     REPLICATION_FILTER("it has replication filters"),
-    OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.TAG),
-    MARKED_INCOMPLETE("an operator has marked its data as incomplete", IncompleteData.TAG),
+    OTHER_FILTER("it has a binlog filter, has a filtered source, or had a filter earlier", IncompleteData.class),
+    MARKED_INCOMPLETE("an operator has marked its data as incomplete", IncompleteData.class),
     RECEIVER_STALLED("its I/O thread cannot write to the relay log"),
     APPLIER_STALLED("its SQL thread waits for the disk, or has stood still for 10 seconds"),
     APPLIER_BLOCKED("its SQL thread is blocked"),
     LOCK_HELD("a session holds a global, backup or table lock on it"),
-    GAP("it has skipped transactions, or has diverged from the primary", IncompleteData.TAG),
+    GAP("it has skipped transactions, or has diverged from the primary", IncompleteData.class),
     PURGED_GAP("it lacks transactions that its source has purged"),
-    SOURCE_REUSED_GTIDS("its source has reused GTIDs, so it may have diverged", LostTransactions.REUSED_TAG),
+    SOURCE_REUSED_GTIDS("its source has reused GTIDs, so it may have diverged", ReusedGtids.class),
     LOSES_ACCOUNT("it would lose its replication account in a restart"),
-    RESTART_PENDING("it is being restarted by a job", PendingRestart.TAG),
+    RESTART_PENDING("it is being restarted by a job", PendingRestart.class),
     MAINTENANCE("it is in maintenance, or locked by another operation"),
     DOWNTIMED("it is downtimed"),
     THREAD_RUNNING("one of its replication threads is running"),
@@ -64,22 +73,21 @@ public enum Condition {
     /** These limit no use. The state that they record, such as a stopped replica, has a row of its own. */
     RECORD_ONLY(
             "a tag or status only records Quorate's work on it",
-            "last-copy",
-            Acknowledgers.TAG,
-            PrimaryRole.TAG,
-            ReservedTags.WAS_WRITABLE_TAG,
-            LostCommits.TAG,
-            LostTransactions.INTACT_TAG,
-            ReservedTags.LOSSLESS_UNTIL_TAG,
-            RelaxedSyncing.TAG,
-            SemiSyncSettings.PENDING_TAG,
-            RepairProgress.TAG,
-            OriginalNetTimeout.TAG,
-            ReservedTags.FORCED_RECONNECT_TAG,
-            ReservedTags.ISOLATION_FENCE,
-            ReservedTags.REPLACED_SOURCE_TAG,
-            PendingUndo.TAG,
-            "gtid-kept");
+            LastCopy.class,
+            Acknowledgers.class,
+            PrimaryRole.class,
+            WritableBeforeRestart.class,
+            LostCommits.class,
+            IntactRestart.class,
+            RelaxedSyncing.class,
+            PendingSemiSync.class,
+            RepairProgress.class,
+            OriginalNetTimeout.class,
+            ReconnectIntent.class,
+            IsolationFence.class,
+            ReplacedSource.class,
+            PendingUndo.class,
+            RetainedGtids.class);
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */
     private static final Map<Condition, Map<Use, Answer>> TABLE = parse("""
@@ -127,11 +135,13 @@ public enum Condition {
     private final String meaning;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
-    private final List<String> tags;
+    private final List<Class<? extends RecordEntry>> entries;
 
-    Condition(String meaning, String... tags) {
+    @SafeVarargs
+    @SuppressWarnings("varargs") // List.of copies the array.
+    Condition(String meaning, Class<? extends RecordEntry>... entries) {
         this.meaning = meaning;
-        this.tags = List.of(tags);
+        this.entries = List.of(entries);
     }
 
     private static Map<Condition, Map<Use, Answer>> parse(String text) {
@@ -166,8 +176,8 @@ public enum Condition {
     }
 
     /** The reserved tags that can record this condition. */
-    public List<String> tags() {
-        return tags;
+    public List<Class<? extends RecordEntry>> entries() {
+        return entries;
     }
 
     /** Whether a filter may have dropped rows, which {@code AllowFilteredPromotion} tolerates in a promotion. */
@@ -181,7 +191,7 @@ public enum Condition {
             case NEVER_PROBED, UNREACHABLE -> "start the server, or forget it";
             case COPY_PENDING -> "wait for the copy, or rebuild the server";
             case FREE_GTIDS -> "let it replicate from a writable primary until those GTIDs are retired";
-            case DATA_ERROR -> "rebuild it, or repair its data and remove its tag " + DataErrors.TAG;
+            case DATA_ERROR -> "rebuild it, or repair its data and remove its tag " + DataError.TAG;
             case UNREACHED_BY_PROXY ->
                 "run quorate proxy-config with all servers and install its files, or list the server in the proxy";
             case NOT_REPLICATING -> "run start-replica on it";

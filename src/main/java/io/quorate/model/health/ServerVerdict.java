@@ -7,14 +7,14 @@ import io.quorate.model.DataErrors;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.RecordEntry.UnreachedByProxy;
 import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
@@ -205,8 +205,9 @@ public final class ServerVerdict {
             case FREE_GTIDS -> when(server.annotations().mayReissueGtids(), condition);
             case DATA_ERROR -> DataErrors.describe(server, "it");
             case UNREACHED_BY_PROXY ->
-                Optional.ofNullable(server.annotations().tags().get(ReservedTags.UNREACHED_BY_PROXY_TAG))
-                        .map(proxies -> condition.meaning() + " (" + proxies + ")");
+                server.record()
+                        .get(UnreachedByProxy.class)
+                        .map(entry -> condition.meaning() + " (" + String.join(",", entry.proxies()) + ")");
             case NEVER_PROBED -> when(server.instance().isEmpty(), condition);
             case MUST_NOT -> when(server.promotionRule() == PromotionRule.MUST_NOT, condition);
             case IGNORED_HOST -> when(isIgnoredHost.test(server.key()), condition);
@@ -221,8 +222,7 @@ public final class ServerVerdict {
     }
 
     private boolean isStored(Condition condition) {
-        return condition.tags().stream()
-                        .anyMatch(tag -> server.annotations().tags().containsKey(tag))
+        return condition.entries().stream().anyMatch(server.record()::has)
                 || status.filter(stored -> Condition.of(stored.state()) == condition)
                         .isPresent();
     }
@@ -288,7 +288,7 @@ public final class ServerVerdict {
                         .map(ReplicationGap::describe);
             case SOURCE_REUSED_GTIDS ->
                 topology.sourceOf(server.key())
-                        .filter(LostTransactions::isTaggedWithReusedGtids)
+                        .filter(member -> member.record().has(ReusedGtids.class))
                         .map(source -> source.key() + " has reused GTIDs, so its replicas may have diverged");
             case LOSES_ACCOUNT ->
                 when(!instance.impairments().channelsWithoutAccount().isEmpty(), condition);

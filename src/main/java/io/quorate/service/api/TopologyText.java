@@ -1,5 +1,6 @@
 package io.quorate.service.api;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -171,7 +172,7 @@ public final class TopologyText {
     }
 
     private static String tags(Member member) {
-        return member.annotations().tags().entrySet().stream()
+        return ReservedTags.view(member.annotations()).entrySet().stream()
                 .map(tag -> tag.getValue().isEmpty() ? tag.getKey() : tag.getKey() + "=" + tag.getValue())
                 .map(Printable::escapeLine)
                 .collect(Collectors.joining(","));

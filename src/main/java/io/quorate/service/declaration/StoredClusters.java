@@ -2,16 +2,15 @@ package io.quorate.service.declaration;
 
 import io.quorate.consensus.statemachine.ClusterRegistry;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.control.observe.readmodel.SuccessorChain;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +114,7 @@ final class StoredClusters {
 
     /** The server's tags, without those that Quorate sets itself. */
     SortedMap<String, String> userTags(InstanceKey server) {
-        SortedMap<String, String> tags =
-                new TreeMap<>(state.metadata().tags().getOrDefault(server, Collections.emptySortedMap()));
+        SortedMap<String, String> tags = new TreeMap<>(state.metadata().tagsOf(server));
         tags.keySet().removeIf(ReservedTags::contains);
         return tags;
     }

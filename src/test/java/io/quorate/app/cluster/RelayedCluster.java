@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.app.ConcurrentWriters;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -136,7 +137,7 @@ final class RelayedCluster implements AutoCloseable {
         await(
                 "the cluster is lossless",
                 () -> tag(primary, Acknowledgers.TAG)
-                                .flatMap(Acknowledgers::parse)
+                                .flatMap(text -> TestTags.parse(Acknowledgers.class, text))
                                 .filter(record -> record.isGuaranteed()
                                         && record.servers().size() == 2)
                                 .isPresent()

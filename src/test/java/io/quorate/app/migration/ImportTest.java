@@ -8,6 +8,8 @@ import io.quorate.config.keys.Values;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Downtime;
@@ -15,7 +17,6 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.service.api.v2.DocumentCodec;
 import io.quorate.service.api.v2.ImportReport;
 import io.quorate.service.api.v2.ImportRequest;
@@ -141,7 +142,7 @@ class ImportTest {
         assertThat(commit(laterRequest, true).recoveriesDisabled()).isFalse();
         assertThat(log.state().metadata().downtimes()).isEmpty();
         assertThat(log.state().metadata().candidates()).isEmpty();
-        assertThat(log.state().metadata().tags().get(sample.servers.get(2))).containsEntry("role", "etl");
+        assertThat(TestTags.of(log.state()).get(sample.servers.get(2))).containsEntry("role", "etl");
     }
 
     @Test
@@ -234,11 +235,11 @@ class ImportTest {
                 .toList();
 
         assertThat(commit(requestWith(tags, List.of()), true).warnings()).hasSize(tags.size() - 1);
-        assertThat(log.state().metadata().tags().get(db1)).isEqualTo(Map.of("incomplete-data", "v"));
+        assertThat(TestTags.of(log.state()).get(db1)).isEqualTo(Map.of("incomplete-data", "v"));
 
         log.propose(new MetadataChange.PutTag(db1, "incomplete-data", "diverged"));
         commit(requestWith(tags, List.of()), true);
-        assertThat(log.state().metadata().tags().get(db1)).isEqualTo(Map.of("incomplete-data", "diverged"));
+        assertThat(TestTags.of(log.state()).get(db1)).isEqualTo(Map.of("incomplete-data", "diverged"));
     }
 
     @Test

@@ -105,7 +105,7 @@ public final class SampleBackend implements AutoCloseable {
         assertThat(serverMetadata.maintenances()).containsOnlyKeys(servers.get(2));
         assertThat(serverMetadata.candidates())
                 .isEqualTo(Map.of(servers.get(1), new ServerMetadata.Candidate(PromotionRule.MUST_NOT, past)));
-        assertThat(serverMetadata.tags()).isEqualTo(Map.of(servers.get(2), Map.of("role", "backup=daily")));
+        assertThat(serverMetadata.storedTags()).isEqualTo(Map.of(servers.get(2), Map.of("role", "backup=daily")));
         assertThat(state.registrations().pools())
                 .hasEntrySatisfying(
                         "readers", pool -> assertThat(pool.members()).hasSameElementsAs(servers.subList(1, 3)));

@@ -14,14 +14,15 @@ import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.http.SampleUsers;
 import io.quorate.http.TestNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobState;
 import io.quorate.service.backup.Backup;
@@ -128,9 +129,8 @@ class ReleasedStoresTest {
     }
 
     private static void assertOldProofIsKeptButIgnored(ReplicatedState state) {
-        assertThat(state.metadata().tags().values())
-                .anySatisfy(tags ->
-                        assertThat(tags.get(ReservedTags.LOSSLESS_UNTIL_TAG)).contains(";gtids:"));
+        assertThat(TestTags.of(state).values())
+                .anySatisfy(tags -> assertThat(tags.get(ReservedTags.OBSOLETE)).contains(";gtids:"));
         assertThat(state.metadata().losslessEnds()).isEmpty();
     }
 
@@ -141,11 +141,12 @@ class ReleasedStoresTest {
                 .containsExactly(JobState.CANCELLED, JobState.STOPPED);
         assertThat(state.metadata().permanentRules().values())
                 .containsExactlyInAnyOrder(PromotionRule.PREFER, PromotionRule.PREFER_NOT);
-        assertThat(state.metadata().tags().entrySet())
+        assertThat(TestTags.of(state).entrySet())
                 .filteredOn(server -> server.getValue().containsKey(PendingCopy.TAG))
                 .singleElement()
                 .satisfies(server -> {
-                    PendingCopy copy = PendingCopy.inTags(server.getValue()).orElseThrow();
+                    PendingCopy copy = TestTags.entryIn(server.getValue(), PendingCopy.class)
+                            .orElseThrow();
                     assertThat(copy.phase()).isIn(PendingCopy.Phase.HOOKS, PendingCopy.Phase.RETRYING);
                     assertThat(copy.request().options().mayErase()).isTrue();
                     assertThat(copy.request().options().maxBandwidth()).isEqualTo(7);
@@ -158,7 +159,7 @@ class ReleasedStoresTest {
      * have now, and by its clock the tokens would expire one day. One token comes from the snapshot.
      */
     private static void assertUsableThroughTheApi(ReplicatedState state, List<String> tokens) {
-        InstanceKey recipient = state.metadata().tags().entrySet().stream()
+        InstanceKey recipient = TestTags.of(state).entrySet().stream()
                 .filter(server -> server.getValue().containsKey(PendingCopy.TAG))
                 .findFirst()
                 .orElseThrow()

@@ -11,6 +11,7 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
 import java.util.List;
@@ -95,6 +96,6 @@ class QuotaGuardTest {
         write(new MetadataChange.DeleteTag(DB1, "a"));
         write(new RecoveryChange.SetRecoveriesDisabled(false));
 
-        assertThat(state.metadata().tags()).isEmpty();
+        assertThat(TestTags.of(state)).isEmpty();
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.InstanceKey;
-import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +36,7 @@ class ReplicatedStateMachineTest {
         return machine.apply(ReplicatedState.EMPTY, change.encoded(), 1, 0)
                 .state()
                 .metadata()
-                .tags()
-                .getOrDefault(DB1, Collections.emptySortedMap())
+                .tagsOf(DB1)
                 .getOrDefault("site", "");
     }
 }

@@ -15,6 +15,7 @@ import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.InstanceKey;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -129,7 +130,7 @@ class SingleNodeLogTest {
         });
         withStartedLog(log -> {
             assertThat(log.state().metadata().maintenances()).hasSize(250);
-            assertThat(log.state().metadata().tags().get(DB1)).containsEntry("last", "498");
+            assertThat(TestTags.of(log.state()).get(DB1)).containsEntry("last", "498");
         });
     }
 
@@ -162,7 +163,7 @@ class SingleNodeLogTest {
             await(log.propose(new MetadataChange.PutTag(DB1, "whole", "1")));
         });
         withStartedLog(log -> {
-            assertThat(log.state().metadata().tags().get(DB1)).containsEntry("whole", "1");
+            assertThat(TestTags.of(log.state()).get(DB1)).containsEntry("whole", "1");
             StateCodec.decodeState(StateCodec.encode(log.state()));
         });
     }

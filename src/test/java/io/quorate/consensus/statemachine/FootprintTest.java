@@ -12,7 +12,7 @@ class FootprintTest {
     private static ReplicatedState applyIfValid(Change change, ReplicatedState state) {
         try {
             return change.applyTo(state).state();
-        } catch (DateTimeException | ArithmeticException rejected) {
+        } catch (DateTimeException | ArithmeticException | Formats.Unsupported rejected) {
             return state;
         }
     }

@@ -1,5 +1,7 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.model.RecordEntry;
 import io.quorate.model.gtid.GtidSet;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -61,6 +63,9 @@ public final class RandomChanges {
         Class<?> rawClass = (Class<?>) type;
         if (rawClass.isEnum()) {
             return pick(List.of(rawClass.getEnumConstants()));
+        }
+        if (rawClass == RecordEntry.class) {
+            return randomRecord(pick(ReservedTags.rows()).type());
         }
         if (rawClass.isRecord()) {
             return randomRecord(rawClass);

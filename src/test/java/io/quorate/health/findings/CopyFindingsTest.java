@@ -4,9 +4,11 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Baseline;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.findings.FindingCode;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +31,9 @@ class CopyFindingsTest {
     void onlyARunningCopyReplacesTheFindingsThatItCauses(Phase phase, boolean isLocked, String state, String codes) {
         PendingCopy.Request request = new PendingCopy.Request(
                 "id", fleet.now(), key("db1"), true, CopyOptions.automatic(0), Optional.empty(), Optional.empty(), "");
-        PendingCopy copy = new PendingCopy(request, key("db2"), 1, "", "", phase, 40, "the hook printed a secret");
-        fleet.apply(new MetadataChange.PutTag(key("db3"), PendingCopy.TAG, copy.toTag()));
+        PendingCopy copy = new PendingCopy(
+                request, key("db2"), 1, Baseline.afterClone(""), "", phase, 40, "the hook printed a secret");
+        fleet.apply(new MetadataChange.PutTag(key("db3"), PendingCopy.TAG, TagText.format(copy)));
         if (isLocked) {
             fleet.apply(new MetadataChange.LockServers(
                     new TreeSet<>(List.of(key("db3"))),

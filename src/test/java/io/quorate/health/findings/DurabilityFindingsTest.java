@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.ClusterDowntime;
@@ -51,9 +52,7 @@ class DurabilityFindingsTest {
         TestFleet fleet = new TestFleet();
         fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.of(mode), 1, true));
         fleet.apply(new MetadataChange.PutTag(
-                key("db1"),
-                Acknowledgers.TAG,
-                Acknowledgers.of(List.of(key("db2")), recordedCount).toTag()));
+                key("db1"), Acknowledgers.TAG, TagText.format(Acknowledgers.of(List.of(key("db2")), recordedCount))));
         fleet.observe(servers.replace("; ", "\n")
                 .replace("LOSSLESS", LOSSLESS_PRIMARY)
                 .replace("ACK", "semi-sync-replica"));
@@ -93,9 +92,7 @@ class DurabilityFindingsTest {
         TestFleet fleet = new TestFleet();
         fleet.setDurability(new DurabilityPolicy(DurabilityPolicy.Mode.LOSSLESS, 1, true));
         fleet.apply(new MetadataChange.PutTag(
-                key("db1"),
-                Acknowledgers.TAG,
-                Acknowledgers.of(List.of(key("db2")), recordedCount).toTag()));
+                key("db1"), Acknowledgers.TAG, TagText.format(Acknowledgers.of(List.of(key("db2")), recordedCount))));
         fleet.observe("db1\n+ db2");
         assertThat(degradedSeverities(fleet)).containsExactly(atFirst);
 

@@ -4,6 +4,7 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.Problem;
 import io.quorate.model.RepairProgress.State;
@@ -20,7 +21,9 @@ class RepairFindingsTest {
 
     private void setProgress(String host, Problem problem, State state, String reason) {
         fleet.apply(new MetadataChange.PutTag(
-                key(host), RepairProgress.TAG, new RepairProgress(problem, state, 1, "1f", false, reason).toTag()));
+                key(host),
+                RepairProgress.TAG,
+                TagText.format(new RepairProgress(problem, state, 1, "1f", false, reason))));
     }
 
     private List<Finding> repairFindings() {

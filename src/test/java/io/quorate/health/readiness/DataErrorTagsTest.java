@@ -2,6 +2,8 @@ package io.quorate.health.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +26,8 @@ class DataErrorTagsTest {
         assertThat(String.join(
                         " ",
                         DataErrorTags.tagsToAdd(topology, member -> true).stream()
-                                .map(tag -> tag.key().host() + "=" + tag.value())
+                                .map(change ->
+                                        change.server().host() + "=" + TagText.format(((PutEntry) change).entry()))
                                 .sorted()
                                 .toList()))
                 .isEqualTo(expected);

@@ -3,10 +3,13 @@ package io.quorate.health.readiness;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Annotations;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Member;
-import io.quorate.model.ReplicationGap;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import java.util.List;
@@ -103,7 +106,7 @@ class GapTagsTest {
         assertThat(tagChangesWithExistingTag(
                         MARIADB_PRIMARY + "+ r server-id=7 gtid=0-2-37,0-1-42 binlog-state=0-2-37,0-1-42",
                         "gap 0-2-37"))
-                .containsExactly(new MetadataChange.DeleteTag(key("r"), ReplicationGap.TAG));
+                .containsExactly(new MetadataChange.DeleteTag(key("r"), IncompleteData.TAG));
     }
 
     @Test
@@ -114,29 +117,33 @@ class GapTagsTest {
                 .isEmpty();
     }
 
-    private List<MetadataChange> tagChanges(String topologyText) {
-        return gapTags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true);
+    private List<Change> tagChanges(String topologyText) {
+        return asTags(gapTags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true));
     }
 
-    private List<MetadataChange> tagChangesWithExistingTag(String topologyText, String value) {
+    private List<Change> tagChangesWithExistingTag(String topologyText, String value) {
         Topology topology = Topologies.parse(topologyText);
-        Annotations tag = new Annotations(
+        Annotations tag = TestTags.annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new TreeMap<>(Map.of(ReplicationGap.TAG, value)),
+                new TreeMap<>(Map.of(IncompleteData.TAG, value)),
                 "",
                 Optional.empty());
-        return gapTags.tagChanges(
+        return asTags(gapTags.tagChanges(
                 List.of(Topology.of(
                         topology.name(),
                         topology.members().stream().map(Member::observation).toList(),
                         server -> server.equals(key("r")) ? tag : Annotations.NONE)),
-                member -> true);
+                member -> true));
+    }
+
+    private static List<Change> asTags(List<RecordChange> changes) {
+        return changes.stream().map(Change::forOlderNodes).toList();
     }
 
     private static MetadataChange putTag(String value) {
-        return new MetadataChange.PutTag(key("r"), ReplicationGap.TAG, value);
+        return new MetadataChange.PutTag(key("r"), IncompleteData.TAG, value);
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.health.readiness;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class IncompleteDataTagsTest {
                 """);
 
         assertThat(IncompleteDataTags.tagsToAdd(topology, member -> true))
-                .extracting(MetadataChange.PutTag::key)
+                .extracting(RecordChange::server)
                 .containsExactlyInAnyOrder(key("db2"), key("db3"), key("db6"));
     }
 }

@@ -4,6 +4,7 @@ import static io.quorate.control.observe.readmodel.ViewPublisherFixtures.publish
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
@@ -79,7 +80,7 @@ class ActionsPageIT {
         user.sees("table", "a/b?#", "<img>");
         user.click("[data-command=remove-tag]");
         user.save();
-        assertThat(annotations().tags()).isEmpty();
+        assertThat(ReservedTags.view(annotations())).isEmpty();
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.quorate.model.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.ReservedTags;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.ServerStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,9 @@ class ConditionTest {
 
     @Test
     void everyReservedTagHasARow() {
-        assertThat(Stream.of(Condition.values()).flatMap(condition -> condition.tags().stream()))
+        assertThat(Stream.of(Condition.values())
+                        .flatMap(condition -> condition.entries().stream()
+                                .map(type -> ReservedTags.of(type).name())))
                 .hasSameElementsAs(
                         ReservedTags.rows().stream().map(ReservedTags.Row::name).toList());
     }
@@ -67,7 +69,8 @@ class ConditionTest {
     private static String row(Condition condition) {
         String meaning = condition.meaning().replaceAll("\\w+_\\w+|Promotion\\w+", "`$0`");
         String records = Stream.concat(
-                        condition.tags().stream(),
+                        condition.entries().stream()
+                                .map(type -> ReservedTags.of(type).name()),
                         Stream.of(ServerStatus.State.values())
                                 .filter(status -> Condition.of(status) == condition)
                                 .map(status -> status.name().toLowerCase(Locale.ROOT)))

@@ -4,6 +4,7 @@ import static io.quorate.control.observe.readmodel.SampleServers.NOW;
 import static io.quorate.control.observe.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Thresholds;
@@ -44,7 +45,7 @@ class TopologyTextTest {
 
     @Test
     void addsTagsAtTheEnd() {
-        Annotations annotationsWithTags = new Annotations(
+        Annotations annotationsWithTags = TestTags.annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

@@ -21,8 +21,8 @@ import io.quorate.consensus.statemachine.RestoreRecoveries;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.consensus.statemachine.StateCodec;
 import io.quorate.consensus.statemachine.TopologyChange;
-import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.ClusterDowntime;
@@ -34,11 +34,11 @@ import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -221,7 +221,7 @@ class RestoreTest {
         restore(/* replaceExisting= */ true);
         assertThat(restoredLog.state().keyValues().pairs())
                 .isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
-        assertThat(restoredLog.state().metadata().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
+        assertThat(TestTags.of(restoredLog.state()).get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
         assertThat(restoredLog.state().recoveries().areRecoveriesDisabled()).isFalse();
         assertThat(restoredLog.state().fleet().known()).contains(key("db9"));
     }
@@ -286,7 +286,7 @@ class RestoreTest {
                 putKeyValue("quorate/series", "1"),
                 new MetadataChange.PutTag(key("db1"), "isolation-fence", "n1"),
                 new MetadataChange.PutTag(key("db2"), "forced-reconnect", "db1:3306 60"),
-                new MetadataChange.PutTag(key("db2"), ForgetErrant.RETAINED_GTIDS_TAG, ""));
+                new MetadataChange.PutTag(key("db2"), "gtid-kept", ""));
         List<RecoveryRecord> appliedRecoveries = new ArrayList<>();
         restoredLog.onApplied(
                 state -> appliedRecoveries.addAll(state.recoveries().recoveries()));
@@ -295,7 +295,7 @@ class RestoreTest {
                 .isNotEmpty()
                 .noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.hasPendingHooks());
         assertThat(restoredLog.state().recoveries().serverStatuses().all()).isEmpty();
-        assertThat(restoredLog.state().metadata().tags()).containsOnlyKeys(key("db3"));
+        assertThat(TestTags.of(restoredLog.state())).containsOnlyKeys(key("db3"));
         assertThat(restoredLog.state().keyValues().pairs()).containsOnlyKeys("k");
     }
 
@@ -343,7 +343,7 @@ class RestoreTest {
     }
 
     private Map<String, String> restoredTags(String host) {
-        return restoredLog.state().metadata().tags().getOrDefault(key(host), new TreeMap<>());
+        return restoredLog.state().metadata().tagsOf(key(host));
     }
 
     @Test
@@ -366,7 +366,7 @@ class RestoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restoresDoubtsAndRecordsButNoWork(boolean replace) {
-        ReservedTags.rows().forEach(row -> apply(originalLog, new MetadataChange.PutTag(key("db2"), row.name(), "v")));
+        TestTags.releasedTags(key("db2")).forEach(tag -> apply(originalLog, tag));
 
         RestoreDocument report = restore(replace);
 
@@ -382,6 +382,15 @@ class RestoreTest {
         assertThat(report.warnings()).anyMatch(warning -> warning.contains("gtid-kept") && warning.contains("db2"));
     }
 
+    @Test
+    void anUnreadableDoubtIsRestoredWithItsText() {
+        apply(originalLog, new MetadataChange.PutTag(key("db2"), "data-error", "ask the DBA"));
+
+        restore(/* replaceExisting= */ false);
+
+        assertThat(restoredTags("db2")).isEqualTo(Map.of("data-error", "ask the DBA"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"cloning", "restarting", "hooks", "retrying", "attaching", "failed", "done"})
     void anUnfinishedCopyIsRestoredAsFailed(String phase) {
@@ -389,7 +398,7 @@ class RestoreTest {
 
         restore(/* replaceExisting= */ false);
 
-        assertThat(PendingCopy.inTags(restoredTags("db2")).map(PendingCopy::phase))
+        assertThat(TestTags.entryIn(restoredTags("db2"), PendingCopy.class).map(PendingCopy::phase))
                 .contains(PendingCopy.Phase.FAILED);
     }
 
@@ -400,9 +409,7 @@ class RestoreTest {
         apply(
                 restoredLog,
                 new MetadataChange.PutTag(
-                        key("db2"),
-                        PendingCopy.FINISHED_TAG,
-                        copy("done", NOW.plusSeconds(finishedCopyOffsetSeconds))));
+                        key("db2"), "last-copy", copy("done", NOW.plusSeconds(finishedCopyOffsetSeconds))));
 
         restore(/* replaceExisting= */ true);
 

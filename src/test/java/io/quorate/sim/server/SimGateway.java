@@ -15,10 +15,12 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
@@ -391,7 +393,9 @@ public final class SimGateway implements ServerWriter {
     @Override
     public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
         connection.change(
-                Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL rpl_semi_sync_source_* = " + settings.toTag(), server -> {
+                Statement.Kind.SET_SEMI_SYNC,
+                "SET GLOBAL rpl_semi_sync_source_* = " + TagText.format(new PendingSemiSync(settings)),
+                server -> {
                     int count = server.isMariaDb() ? 1 : settings.waitForReplicas();
                     server.commits.semiSyncSettings = new SemiSyncSettings(
                             settings.timeout(), count, settings.waitsAlone(), settings.isLossless());

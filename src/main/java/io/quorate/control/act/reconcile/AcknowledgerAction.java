@@ -1,7 +1,7 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.WriteClaim;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -11,13 +11,13 @@ import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -54,10 +54,11 @@ record AcknowledgerAction(
     }
 
     private boolean addToRecord(InstanceKey primary) {
-        return ServerFacts.tag(services.log().state(), primary, Acknowledgers.TAG)
-                .flatMap(Acknowledgers::parse)
-                .map(record -> record.plus(List.of(repair.replica())))
-                .map(record -> new MetadataChange.PutTag(primary, Acknowledgers.TAG, record.toTag()))
+        return services.log()
+                .state()
+                .recordOf(primary)
+                .get(Acknowledgers.class)
+                .map(record -> new PutEntry(primary, Optional.of(record), record.plus(List.of(repair.replica()))))
                 .filter(change ->
                         services.tasks().await(services.log().propose(change)).isDone())
                 .isPresent();

@@ -4,7 +4,7 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.IntentChange;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -18,9 +18,7 @@ import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.ConvergenceRule;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.reconcile.plan.ReplicaRepair;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.converge.NextAction;
@@ -35,11 +33,12 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.StepJournal;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.PendingRestart;
+import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
@@ -158,7 +157,7 @@ final class ConvergenceAction {
             boolean isLost = e.failure().kind() == ProbeFailure.Kind.REFUSED
                     && repair.entry().role() == Role.REPLICA
                     && repair.entry().previous().isEmpty()
-                    && ServerFacts.tag(state(), key, PendingRestart.TAG).isEmpty()
+                    && state().recordOf(key).get(PendingRestart.class).isEmpty()
                     && state().recoveries()
                             .recovery(recoveryUid)
                             .flatMap(RecoveryRecord::result)
@@ -173,7 +172,9 @@ final class ConvergenceAction {
                 .filter(channel -> entry.knownSources().contains(channel.source()))
                 .anyMatch(channel -> !channel.isStoppedByOperator()
                         || (channel.sqlThread().isRunning()
-                                && ReconnectIntent.of(state(), key).isPresent()));
+                                && state().recordOf(key)
+                                        .get(ReconnectIntent.class)
+                                        .isPresent()));
     }
 
     private ServerIntent entry(ServerRepair.Converge repair) {
@@ -259,11 +260,10 @@ final class ConvergenceAction {
                         && stored.wantedSource().equals(entry.wantedSource()))
                 .ifPresent(stored -> commit(
                         new IntentChange.DropServerIntent(key, stored, action instanceof Done && entry.isRollback())));
-        String tag = entry.isOfFailover() ? PendingUndo.TAG : ReservedTags.REPLACED_SOURCE_TAG;
-        if (entry.role() == Role.CANDIDATE
-                && storedEntry().isEmpty()
-                && ServerFacts.tag(state(), key, tag).isPresent()) {
-            commit(new MetadataChange.DeleteTag(key, tag));
+        if (entry.role() == Role.CANDIDATE && storedEntry().isEmpty()) {
+            RecordChange.remove(
+                            key, state().recordOf(key), entry.isOfFailover() ? PendingUndo.class : ReplacedSource.class)
+                    .ifPresent(this::commit);
         }
     }
 

@@ -3,7 +3,7 @@ package io.quorate.control.act.reconcile;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -20,15 +20,14 @@ import io.quorate.control.act.reconcile.plan.DurabilityPlanner;
 import io.quorate.control.act.reconcile.plan.DurabilityRules;
 import io.quorate.control.act.reconcile.plan.DurabilityStep;
 import io.quorate.control.act.reconcile.plan.DurabilityStep.ServerChange;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.health.SemiSyncCluster;
@@ -120,10 +119,11 @@ final class DurabilityAction {
                 case DurabilityStep.StoreRecord store ->
                     mayContinue = madeChanges.add(List.of(store)) && store(store.acknowledgers());
                 case DurabilityStep.RemoveRecord remove ->
-                    mayContinue = commit(new MetadataChange.DeleteTag(remove.server(), Acknowledgers.TAG));
+                    mayContinue = RecordChange.remove(remove.server(), recordOf(remove.server()), Acknowledgers.class)
+                            .map(this::commit)
+                            .orElse(true);
                 case DurabilityStep.StoreRole store ->
-                    mayContinue = commit(new MetadataChange.PutTag(
-                            store.primary(), PrimaryRole.TAG, store.role().toTag()));
+                    mayContinue = commit(RecordChange.put(store.primary(), recordOf(store.primary()), store.role()));
                 case DurabilityStep.Disconnect disconnect -> {
                     disconnect(disconnect.replica(), disconnect.reason());
                     earlier = Optional.empty();
@@ -320,10 +320,9 @@ final class DurabilityAction {
     }
 
     private boolean store(Acknowledgers record) {
-        Acknowledgers before = ServerFacts.tag(services.log().state(), primary, Acknowledgers.TAG)
-                .flatMap(Acknowledgers::parse)
-                .orElse(Acknowledgers.NONE);
-        boolean isStored = commit(new MetadataChange.PutTag(primary, Acknowledgers.TAG, record.toTag()));
+        ServerRecord seen = recordOf(primary);
+        Acknowledgers before = seen.get(Acknowledgers.class).orElse(Acknowledgers.NONE);
+        boolean isStored = commit(RecordChange.put(primary, seen, record));
         if (isStored) {
             // A failover compares the record with the primary's number of semi-sync clients.
             changedServers.add(primary);
@@ -342,6 +341,10 @@ final class DurabilityAction {
         return before.isGuaranteed()
                 ? "Commits of " + primary + " are no longer guaranteed to survive a failover"
                 : "Chose " + servers + " to acknowledge the commits of " + primary;
+    }
+
+    private ServerRecord recordOf(InstanceKey server) {
+        return services.log().state().recordOf(server);
     }
 
     private boolean commit(Change change) {

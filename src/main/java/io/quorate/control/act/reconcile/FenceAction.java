@@ -4,8 +4,8 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.FormerPrimaries;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -191,7 +191,7 @@ final class FenceAction {
         if (!isRepairStillValid()) {
             return;
         }
-        await(services.log().propose(new MetadataChange.PutTag(key, PendingUndo.TAG, tag.toTag())));
+        await(new RecordWriter(services.log()).put(key, tag));
         String message =
                 key + " was set read-only until " + status.primary() + " answers, because that server may be writable";
         LOG.warn("{}", message);

@@ -2,10 +2,10 @@ package io.quorate.control.act.reconcile;
 
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
@@ -97,7 +97,11 @@ public final class ForcedReconnects {
         add(replica, channel, Purpose.REPAIR, onEnded).ifPresent(entry -> {
             // Check the replica's reconnect tag again: it may have belonged to a reconnect that this node has just
             // finished.
-            if (ReconnectIntent.of(services.log().state(), replica).isPresent()) {
+            if (services.log()
+                    .state()
+                    .recordOf(replica)
+                    .get(ReconnectIntent.class)
+                    .isPresent()) {
                 attempt(replica, entry, services.tasks().instant());
             } else {
                 unfinishedReconnects.remove(replica);

@@ -6,6 +6,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.LeaderLease;
@@ -19,7 +20,6 @@ import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.WriteRequirements;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
 import io.quorate.control.act.reconcile.plan.IsolationRules.Verdict;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
@@ -27,6 +27,7 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
+import io.quorate.model.RecordEntry.IsolationFence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class IsolationAction {
     void run() {
         try {
             if (makeWritableIfSafe()) {
-                commit(new MetadataChange.DeleteTag(key, IsolationFence.TAG));
+                commit(new RemoveEntry(key, repair.fence()));
             }
         } catch (ServerException e) {
             LOG.warn("Failed to make {} writable after its isolation; retrying: {}", key, e.getMessage());

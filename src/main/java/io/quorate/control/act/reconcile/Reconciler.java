@@ -26,7 +26,6 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -224,11 +223,9 @@ public final class Reconciler {
         statusesOf(state).all().stream()
                 .filter(ServerStatus::isRepointPending)
                 .forEach(status -> keys.add(status.key()));
-        state.metadata().tags().forEach((key, tags) -> {
-            if (!Collections.disjoint(tags.keySet(), RepairRules.UNFINISHED_WORK_TAGS)) {
-                keys.add(key);
-            }
-        });
+        state.metadata().taggedServers().stream()
+                .filter(key -> RepairRules.UNFINISHED_WORK.stream().anyMatch(state.recordOf(key)::has))
+                .forEach(keys::add);
         return keys;
     }
 
@@ -308,7 +305,7 @@ public final class Reconciler {
                 settings.failedPrimaryWaitPeriod(),
                 activity,
                 memory.startTimeWhenLastReadOnly(),
-                memory.tagFirstSeenTimes(),
+                memory.firstSeenTimes(),
                 now);
     }
 

@@ -12,8 +12,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Rejoin;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.Rewind;
 import io.quorate.control.act.operations.plan.server.StopReplica;
@@ -27,9 +25,10 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.policy.ClusterPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -173,12 +172,7 @@ final class RejoinAction {
                     .map(Refusal::reason);
         }
         boolean isLastAttempt = memory.failedRejoins.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
-        boolean isUnderWay = services.log()
-                .state()
-                .metadata()
-                .tags()
-                .getOrDefault(key, Collections.emptySortedMap())
-                .containsKey(PendingCopy.TAG);
+        boolean isUnderWay = services.log().state().recordOf(key).has(PendingCopy.class);
         if (!(report instanceof OperationReport.FinishedRun ended) || !isLastAttempt || isUnderWay) {
             return Optional.empty();
         }

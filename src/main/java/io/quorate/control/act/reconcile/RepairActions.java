@@ -5,22 +5,19 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.DerivedIntents;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.FenceAttempt;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.OriginalNetTimeout;
-import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +91,7 @@ final class RepairActions {
                         finish.channel(),
                         endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
             case ServerRepair.RestoreNetTimeout restore -> {
-                restoreNetTimeout(restore.replica(), restore.tag(), lease);
+                restoreNetTimeout(restore, lease);
                 return RESTORE_RETRY_INTERVAL;
             }
             case ServerRepair.RestoreAcknowledger restore -> {
@@ -129,11 +126,8 @@ final class RepairActions {
             }
             case ServerRepair.FinishUndo finish -> {
                 RepairAudit.record(services, "undo-recovery", finish.server(), finish.message());
-                return run(new ServerRepair.RemoveTag(finish.server(), PendingUndo.TAG), memory, lease);
+                services.tasks().await(services.log().propose(new RemoveEntry(finish.server(), finish.undo())));
             }
-            case ServerRepair.RemoveTag remove ->
-                services.tasks()
-                        .await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
             case ServerRepair.RunOperation operation -> {
                 runOperation(operation, memory, lease);
                 return operation.retryDelay();
@@ -159,27 +153,28 @@ final class RepairActions {
     }
 
     /**
-     * Restores the {@code replica_net_timeout} stored in the replica's tag, unless an operator has set another value
-     * since. After a failure the tag is kept for the next attempt.
+     * Restores the {@code replica_net_timeout} stored in the replica's record, unless an operator has set another value
+     * since. After a failure the entry is kept for the next attempt.
      */
-    private void restoreNetTimeout(InstanceKey replica, String tag, LeaderLease lease) {
+    private void restoreNetTimeout(ServerRepair.RestoreNetTimeout repair, LeaderLease lease) {
+        InstanceKey replica = repair.replica();
         try (ServerWriters writers = services.writers(
-                WriteClaim.Kind.REPAIR, tag, lease, ClaimGuard.unlessRecovering(services.log(), replica))) {
+                WriteClaim.Kind.REPAIR,
+                OriginalNetTimeout.TAG,
+                lease,
+                ClaimGuard.unlessRecovering(services.log(), replica))) {
             ServerWriter gateway = writers.to(replica);
-            // Connect before checking the tag, the lease and the claims. Connecting can take seconds, in which any of
+            // Connect before checking the entry, the lease and the claims. Connecting can take seconds, in which any of
             // them can change.
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
-            Optional<Long> originalTimeout = tag.equals(ReconnectIntent.TAG)
-                    ? ReconnectIntent.of(services.log().state(), replica).map(ReconnectIntent::netTimeoutSeconds)
-                    : ServerFacts.tag(services.log().state(), replica, tag).flatMap(OriginalNetTimeout::parse);
-            if (originalTimeout.isPresent()
+            if (services.log().state().recordOf(replica).entries().contains(repair.entry())
                     && lease.rejectionReason().isEmpty()
                     && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
-                    gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());
+                    gateway.restoreNetTimeout(currentTimeout, repair.seconds());
                 }
-                services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(replica, tag)));
+                services.tasks().await(services.log().propose(new RemoveEntry(replica, repair.entry())));
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());

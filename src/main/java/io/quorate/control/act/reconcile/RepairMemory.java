@@ -26,7 +26,7 @@ final class RepairMemory {
     /** The start time of mysqld according to the last probe that showed the server read-only, some seconds after that start. */
     private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
 
-    private Map<String, Instant> tagFirstSeenTimes = Map.of();
+    private Map<Class<?>, Instant> firstSeenTimes = Map.of();
 
     // The following fields need no lock, because each is used by only one repair at a time.
 
@@ -56,8 +56,8 @@ final class RepairMemory {
         return startTimeWhenLastReadOnly;
     }
 
-    Map<String, Instant> tagFirstSeenTimes() {
-        return tagFirstSeenTimes;
+    Map<Class<?>, Instant> firstSeenTimes() {
+        return firstSeenTimes;
     }
 
     void update(
@@ -81,16 +81,14 @@ final class RepairMemory {
                             .ifPresent(server -> startTimeWhenLastReadOnly =
                                     Optional.of(probe.lastChecked().orElse(now).minus(server.uptime()))));
         }
-        Map<String, String> tags = state.metadata().tags().get(key);
-        tagFirstSeenTimes = tags == null
-                ? Map.of()
-                : RepairRules.UNFINISHED_WORK_TAGS.stream()
-                        .filter(tags::containsKey)
-                        .collect(Collectors.toMap(tag -> tag, tag -> tagFirstSeenTimes.getOrDefault(tag, now)));
+        firstSeenTimes = state.recordOf(key).entries().stream()
+                .<Class<?>>map(Object::getClass)
+                .filter(RepairRules.UNFINISHED_WORK::contains)
+                .collect(Collectors.toMap(type -> type, type -> firstSeenTimes.getOrDefault(type, now)));
     }
 
     void clearObservations() {
         startTimeWhenLastReadOnly = Optional.empty();
-        tagFirstSeenTimes = Map.of();
+        firstSeenTimes = Map.of();
     }
 }

@@ -9,17 +9,18 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.control.diagnose.analysis.IoThreadStopReason;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
@@ -127,12 +128,9 @@ final class ReplicaReconnect {
             ForcedReconnect.Result result = attempt();
             // Only the leader deletes the reconnect tag. On any other node, the tag may belong to a reconnect that the
             // leader is running.
-            if (ownsTag
-                    && !isUnfinished
-                    && log.leadership().isLeader()
-                    && storedIntent().isPresent()) {
+            if (ownsTag && !isUnfinished && log.leadership().isLeader()) {
                 // If this fails, the leader finds the tag and tries again.
-                commit(new MetadataChange.DeleteTag(key, ReconnectIntent.TAG));
+                storedIntent().ifPresent(intent -> commit(new RemoveEntry(key, intent)));
             }
             return result;
         } catch (ServerException e) {
@@ -290,7 +288,7 @@ final class ReplicaReconnect {
     /** A repair must not take Quorate's stop for an operator's. It removes the tag where repairs are off. */
     private void leaveToRepair() throws ServerException {
         if (log.leadership().isLeader()
-                && ServerFacts.tag(log.state(), key, RepairProgress.TAG).isEmpty()
+                && log.state().recordOf(key).get(RepairProgress.class).isEmpty()
                 && readChannel()
                         .filter(current -> current.sqlError().isPresent())
                         .isPresent()) {
@@ -301,7 +299,7 @@ final class ReplicaReconnect {
                     "",
                     /* mayHaveStoppedThreads= */ true,
                     "its SQL thread failed during a reconnect");
-            commit(new MetadataChange.PutTag(key, RepairProgress.TAG, progress.toTag()));
+            commit(new PutEntry(key, Optional.empty(), progress));
         }
     }
 
@@ -309,8 +307,9 @@ final class ReplicaReconnect {
     private boolean logsInWhileStopping(ReplicationChannel currentChannel) {
         return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
                 && currentChannel.ioThread().isRunning()
-                && ServerFacts.tag(log.state(), source(), Acknowledgers.TAG)
-                        .flatMap(Acknowledgers::parse)
+                && log.state()
+                        .recordOf(source())
+                        .get(Acknowledgers.class)
                         .filter(record ->
                                 record.isGuaranteed() && record.servers().contains(key))
                         .isPresent();
@@ -363,11 +362,11 @@ final class ReplicaReconnect {
     }
 
     private Optional<ReconnectIntent> storedIntent() {
-        return ReconnectIntent.of(log.state(), key);
+        return log.state().recordOf(key).get(ReconnectIntent.class);
     }
 
     private boolean storeIntent(ReconnectIntent intent) {
-        ownsTag = commit(new MetadataChange.PutTag(key, ReconnectIntent.TAG, intent.text()));
+        ownsTag = commit(RecordChange.put(key, log.state().recordOf(key), intent));
         return ownsTag;
     }
 

@@ -2,7 +2,7 @@ package io.quorate.control.act.reconcile;
 
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.log.RecordWriter;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -10,7 +10,6 @@ import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.ReplicaRepair;
 import io.quorate.control.act.reconcile.plan.ReplicationRepairRule;
-import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Blockage;
@@ -151,7 +150,7 @@ final class ReplicationRepairAction {
     }
 
     private Optional<RepairProgress> stored() {
-        return ServerFacts.tag(services.log().state(), key, RepairProgress.TAG).flatMap(RepairProgress::parse);
+        return services.log().state().recordOf(key).get(RepairProgress.class);
     }
 
     /** Returns whether the tag is known to have this value. Otherwise the rule decides again after the next probe. */
@@ -161,8 +160,8 @@ final class ReplicationRepairAction {
         }
         return stored().equals(Optional.of(progress))
                 || services.tasks()
-                        .await(services.log()
-                                .propose(new MetadataChange.PutTag(key, RepairProgress.TAG, progress.toTag()))
+                        .await(new RecordWriter(services.log())
+                                .put(key, progress)
                                 .handle((outcome, failure) -> failure == null && outcome.isDone()));
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
 import io.quorate.model.WallTime;
-import io.quorate.model.claims.Claim;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -156,7 +156,7 @@ public final class Analyzer {
     private static boolean isLeftToOperation(Facts facts) {
         Annotations annotations = facts.member().annotations();
         boolean looksLikePrimary = facts.isPrimary() || facts.isCoPrimary();
-        if (looksLikePrimary && annotations.tags().containsKey(Claim.COPY_TAG)) {
+        if (looksLikePrimary && annotations.record().has(PendingCopy.class)) {
             return true;
         }
         boolean isLostPrimary = looksLikePrimary

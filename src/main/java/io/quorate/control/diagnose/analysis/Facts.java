@@ -11,11 +11,11 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerImpairments;
 import io.quorate.model.ThreadState;
@@ -432,7 +432,7 @@ public final class Facts {
 
     /** Without a running replica, nothing else tells a primary from a spare or detached server. */
     boolean wasWritableBeforeRestart() {
-        return member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG);
+        return member.record().has(WritableBeforeRestart.class);
     }
 
     /** Describes each setting (semi-sync, event scheduler) that this primary lost when it restarted. */

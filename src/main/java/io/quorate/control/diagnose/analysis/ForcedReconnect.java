@@ -2,7 +2,6 @@ package io.quorate.control.diagnose.analysis;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
 import java.time.Instant;
 
 /**
@@ -13,9 +12,6 @@ import java.time.Instant;
  */
 public record ForcedReconnect(
         InstanceKey replica, InstanceKey source, Instant startedAt, Instant endedAt, Result result) {
-
-    /** Marks a replica whose I/O thread may have been left stopped by a forced reconnect. */
-    public static final String TAG = ReservedTags.FORCED_RECONNECT_TAG;
 
     public enum Result {
         PENDING,

@@ -1,12 +1,12 @@
 package io.quorate.control.diagnose.analysis;
 
 import io.quorate.model.BinlogStart;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
-import io.quorate.model.ReplicationGap;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -70,7 +70,7 @@ record LostTransactionTracker(
                 survivedRestart(replica, receivedTransactions, topology).ifPresent(start -> survived.put(key, start));
             }
             if ((receivedTransactions.isEmpty() && known == null)
-                    || ReplicationGap.fromTag(replica.annotations()).isPresent()) {
+                    || IncompleteData.recordedGap(replica).isPresent()) {
                 continue;
             }
             Optional.ofNullable(known)

@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
@@ -161,7 +162,7 @@ public record StallPolicy(Kind kind, Duration delay) {
     }
 
     private static boolean isStoppedByOperator(Member replica) {
-        return !replica.annotations().tags().containsKey(ForcedReconnect.TAG)
+        return !replica.record().has(ReconnectIntent.class)
                 && replica.channel()
                         .filter(ReplicationChannel::isStoppedByOperator)
                         .isPresent();
@@ -193,8 +194,8 @@ public record StallPolicy(Kind kind, Duration delay) {
 
     /** A stopped replica was a client at the primary's last probe only if a forced reconnect has stopped it since. */
     private static boolean wasClient(Member replica, Acknowledgers record) {
-        boolean isReconnecting = record.servers().contains(replica.key())
-                && replica.annotations().tags().containsKey(ForcedReconnect.TAG);
+        boolean isReconnecting =
+                record.servers().contains(replica.key()) && replica.record().has(ReconnectIntent.class);
         return replica.channel()
                 .filter(channel -> isReconnecting || channel.ioThread() != ThreadState.STOPPED)
                 .isPresent();

@@ -121,10 +121,8 @@ final class ChangedServers {
     /** A failover is refused if the primary's last probe shows more semi-sync clients than its record lists. */
     private static void addPrimariesWithFewerAcknowledgers(
             Set<InstanceKey> keys, ReplicatedState before, ReplicatedState after) {
-        Set<InstanceKey> retagged = new HashSet<>();
-        MapDifference.collectChangedKeys(
-                retagged, before.metadata().tags(), after.metadata().tags());
-        for (InstanceKey key : retagged) {
+
+        for (InstanceKey key : after.metadata().changedSince(before.metadata())) {
             int count = acknowledgerCount(after, key);
             if (count > 0 && count < acknowledgerCount(before, key)) {
                 keys.add(key);
@@ -133,8 +131,8 @@ final class ChangedServers {
     }
 
     private static int acknowledgerCount(ReplicatedState state, InstanceKey primary) {
-        return Optional.ofNullable(state.metadata().tags().get(primary))
-                .flatMap(Acknowledgers::inTags)
+        return state.recordOf(primary)
+                .get(Acknowledgers.class)
                 .map(record -> record.servers().size())
                 .orElse(0);
     }

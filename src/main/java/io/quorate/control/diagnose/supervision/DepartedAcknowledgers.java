@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DepartedAcknowledgers {
 
-    /** @param tag the primary's record when the probe ended */
-    private record Probe(int clientCount, String tag) {}
+    /** @param record the primary's record when the probe ended */
+    private record Probe(int clientCount, Acknowledgers record) {}
 
     private final ReplicatedLog log;
     private final Map<InstanceKey, Probe> lastProbes = new ConcurrentHashMap<>();
@@ -28,23 +28,23 @@ final class DepartedAcknowledgers {
 
     void onProbe(Instance server) {
         int clientCount = server.semiSync().sourceClients();
-        String tag = clientCount == 0 ? null : tagOf(server.key());
-        if (tag == null) {
+        Acknowledgers record = clientCount == 0 ? null : recordOf(server.key());
+        if (record == null) {
             lastProbes.remove(server.key());
         } else {
-            lastProbes.put(server.key(), new Probe(clientCount, tag));
+            lastProbes.put(server.key(), new Probe(clientCount, record));
         }
     }
 
     /** The leader removes a replica only while it knows all of the primary's clients. */
     Observation correct(Observation failed, Instance server) {
         Probe probe = lastProbes.get(server.key());
-        String tag = tagOf(server.key());
-        if (probe == null || tag == null || tag.equals(probe.tag())) {
+        Acknowledgers record = recordOf(server.key());
+        if (probe == null || record == null || record.equals(probe.record())) {
             return failed;
         }
-        Set<InstanceKey> remaining = serversIn(tag);
-        long departedCount = serversIn(probe.tag()).stream()
+        Set<InstanceKey> remaining = record.servers();
+        long departedCount = probe.record().servers().stream()
                 .filter(key -> !remaining.contains(key))
                 .count();
         int clientCount = (int) Math.max(remaining.size(), probe.clientCount() - departedCount);
@@ -53,12 +53,7 @@ final class DepartedAcknowledgers {
                 : failed;
     }
 
-    private static Set<InstanceKey> serversIn(String tag) {
-        return Acknowledgers.parse(tag).orElse(Acknowledgers.NONE).servers();
-    }
-
-    private @Nullable String tagOf(InstanceKey server) {
-        Map<String, String> tags = log.state().metadata().tags().get(server);
-        return tags == null ? null : tags.get(Acknowledgers.TAG);
+    private @Nullable Acknowledgers recordOf(InstanceKey server) {
+        return log.state().recordOf(server).get(Acknowledgers.class).orElse(null);
     }
 }

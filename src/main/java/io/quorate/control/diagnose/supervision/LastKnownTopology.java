@@ -4,7 +4,9 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.FleetState;
 import io.quorate.consensus.statemachine.FormerPrimaries;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.DurabilityPolicy;
@@ -13,12 +15,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerIdentity;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.ServerStatus;
-import io.quorate.model.claims.Claim;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import java.time.Instant;
 import java.util.Comparator;
@@ -195,7 +199,7 @@ public final class LastKnownTopology {
     private boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
         return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
                 && (PrimaryRole.recordedIn(storedRecord).isPresent()
-                        || hasTag(observation.key(), Acknowledgers.TAG)
+                        || log.state().recordOf(observation.key()).has(Acknowledgers.class)
                         || isFromDuringPromotion(storedRecord)
                         || FormerPrimaries.statusOf(log.state(), observation.key())
                                 .isPresent())
@@ -239,23 +243,21 @@ public final class LastKnownTopology {
     private boolean updateRoleTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
         InstanceKey key = observation.key();
         ReplicatedState state = log.state();
-        Map<String, String> tags = state.metadata().tags().get(key);
-        String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
-        if (tag == null && !isRecordOutdated) {
+        PrimaryRole lost = state.recordOf(key).get(PrimaryRole.class).orElse(null);
+        if (lost == null && !isRecordOutdated) {
             return false;
         }
         boolean isFenced = state.recoveries().serverStatuses().isFenced(key);
-        if (tag == null) {
+        if (lost == null) {
             Optional<PrimaryRole> role =
                     PrimaryRole.interruptedByRestart(storedRecord, observation).filter(ignored -> !isFenced);
-            role.ifPresent(lostRole -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, lostRole.toTag())));
+            role.ifPresent(lostRole -> log.propose(new PutEntry(key, Optional.empty(), lostRole)));
             return role.isPresent();
         }
         Instance server = observation.instance().orElseThrow();
-        boolean isRestored =
-                PrimaryRole.parse(tag).filter(role -> role.isRestoredOn(server)).isPresent();
-        if (isFenced || server.isReplica() || (isRestored && !isRecordOutdated)) {
-            log.propose(new MetadataChange.DeleteTag(key, PrimaryRole.TAG));
+
+        if (isFenced || server.isReplica() || (lost.isRestoredOn(server) && !isRecordOutdated)) {
+            log.propose(new RemoveEntry(key, lost));
         }
         return false;
     }
@@ -268,7 +270,8 @@ public final class LastKnownTopology {
      */
     private boolean updateWritableTag(LastKnownServer storedRecord, boolean isRecordOutdated, Observation observation) {
         InstanceKey key = observation.key();
-        boolean isTagged = hasTag(key, ReservedTags.WAS_WRITABLE_TAG);
+        ServerRecord record = log.state().recordOf(key);
+        boolean isTagged = record.has(WritableBeforeRestart.class);
         if (!isTagged && !isRecordOutdated) {
             return false;
         }
@@ -276,11 +279,11 @@ public final class LastKnownTopology {
         boolean isSamePrimary = !server.isReplica()
                 && storedRecord.identity().matches(server)
                 && isOnlyPrimary(key)
-                && !hasTag(key, Claim.COPY_TAG)
+                && !record.has(PendingCopy.class)
                 && !log.state().recoveries().serverStatuses().isFenced(key);
         if (isTagged) {
             if (!isSamePrimary || !server.isReadOnly()) {
-                log.propose(new MetadataChange.DeleteTag(key, ReservedTags.WAS_WRITABLE_TAG));
+                RecordChange.remove(key, record, WritableBeforeRestart.class).ifPresent(log::propose);
             }
             return false;
         }
@@ -293,21 +296,22 @@ public final class LastKnownTopology {
             if (!isWritablePrimary(storedRecord)) {
                 tagRoleOfPromotion(key);
             }
-            String gtids = isWritablePrimary(storedRecord) ? storedRecord.executedGtids() : "";
-            log.propose(new MetadataChange.PutTag(key, ReservedTags.WAS_WRITABLE_TAG, gtids));
+            Optional<GtidSet> gtids = GtidSet.tryParse(storedRecord.executedGtids())
+                    .filter(set -> isWritablePrimary(storedRecord) && !set.isEmpty());
+            log.propose(RecordChange.put(key, record, new WritableBeforeRestart(gtids)));
         }
         return wasWritable;
     }
 
     /** No probe has seen the semi-sync settings of a primary that restarted just after its promotion, but its acknowledgers imply them. */
     private void tagRoleOfPromotion(InstanceKey key) {
-        Optional.ofNullable(log.state().metadata().tags().get(key))
-                .filter(tags -> !tags.containsKey(PrimaryRole.TAG))
-                .flatMap(Acknowledgers::inTags)
+        Optional.of(log.state().recordOf(key))
+                .filter(record -> !record.has(PrimaryRole.class))
+                .flatMap(record -> record.get(Acknowledgers.class))
                 .filter(Acknowledgers::isGuaranteed)
                 .map(record -> new PrimaryRole(
                         Optional.of(DurabilityPolicy.sourceSettings(record.count())), /* runsEvents= */ false))
-                .ifPresent(role -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, role.toTag())));
+                .ifPresent(role -> log.propose(new PutEntry(key, Optional.empty(), role)));
     }
 
     /** Whether the server is its cluster's recorded primary, and no other member has been promoted by hand. */
@@ -361,11 +365,6 @@ public final class LastKnownTopology {
                         && recovery.successor().isPresent())
                 .max(Comparator.comparingLong(RecoveryRecord::id))
                 .filter(recovery -> recovery.successor().equals(Optional.of(server)));
-    }
-
-    private boolean hasTag(InstanceKey server, String name) {
-        Map<String, String> tags = log.state().metadata().tags().get(server);
-        return tags != null && tags.containsKey(name);
     }
 
     /**

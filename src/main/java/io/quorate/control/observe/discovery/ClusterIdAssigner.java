@@ -17,9 +17,9 @@ import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ServerStatus;
-import io.quorate.model.claims.Claim;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,7 +100,7 @@ public final class ClusterIdAssigner {
                 .map(recovery -> recovery.failure().key());
         Stream<InstanceKey> attachedTargets = clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
-                .filter(member -> member.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG)
+                .filter(member -> member.record().has(ReplacedSource.class)
                         || isResetCandidate(state, member)
                         || isUnseenSuccessor(state, member))
                 .map(Member::key);
@@ -220,7 +220,7 @@ public final class ClusterIdAssigner {
 
     private static PrimaryState stateOf(Member primary, ServerStatuses statuses) {
         // The recipient of a copy has no source yet, but is no primary.
-        boolean isBeingCopied = primary.annotations().tags().containsKey(Claim.COPY_TAG)
+        boolean isBeingCopied = primary.record().has(PendingCopy.class)
                 && primary.instance().filter(Instance::isReadOnly).isPresent();
         if (statuses.isFenced(primary.key()) || isBeingCopied) {
             return PrimaryState.FENCED;

@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,8 +67,7 @@ final class InstanceResource {
     private CompletionStage<Reply> copy(Call call) {
         return fleet.of(call)
                 .resolveKey(call.path("instance"))
-                .thenApply(key -> Reply.of(
-                        CopyDocument.of(key, fleet.state().metadata().tags().getOrDefault(key, new TreeMap<>()))));
+                .thenApply(key -> Reply.of(CopyDocument.of(key, fleet.state().recordOf(key))));
     }
 
     private Reply instances(Call call) {

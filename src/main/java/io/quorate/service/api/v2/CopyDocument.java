@@ -1,9 +1,10 @@
 package io.quorate.service.api.v2;
 
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerRecord;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 @ApiDoc("The latest add-replica or rebuild of a server.")
@@ -36,10 +37,9 @@ public record CopyDocument(
             @ApiDoc("Why the last attempt failed; null if it did not.")
             Optional<String> error) {}
 
-    /** @param tags the server's tags */
-    public static CopyDocument of(InstanceKey server, Map<String, String> tags) {
-        Optional<PendingCopy> latest =
-                PendingCopy.inTags(tags).or(() -> PendingCopy.parse(tags.getOrDefault(PendingCopy.FINISHED_TAG, "")));
+    public static CopyDocument of(InstanceKey server, ServerRecord record) {
+        Optional<PendingCopy> latest = record.get(PendingCopy.class)
+                .or(() -> record.get(LastCopy.class).map(LastCopy::copy));
         return new CopyDocument(
                 server.toString(),
                 latest.map(copy -> new CopyState(

@@ -1,5 +1,6 @@
 package io.quorate.service.api.v2;
 
+import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
@@ -32,7 +33,7 @@ public record ServerMetadataDocument(
                 annotations.clusterDowntimeAt(now).map(ClusterDowntimeDocument::of),
                 annotations.maintenance().filter(m -> m.isActiveAt(now)).map(MaintenanceDocument::of),
                 annotations.registeredRule(),
-                annotations.tags(),
+                ReservedTags.view(annotations),
                 Optional.of(annotations.advertisedHost()).filter(host -> !host.isEmpty()));
     }
 

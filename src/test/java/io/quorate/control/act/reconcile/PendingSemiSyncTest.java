@@ -1,6 +1,5 @@
 package io.quorate.control.act.reconcile;
 
-import static io.quorate.model.SemiSyncSettings.PENDING_TAG;
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,8 @@ import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
@@ -22,6 +23,7 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.policy.PoliciesFixtures;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
@@ -63,7 +65,8 @@ class PendingSemiSyncTest {
 
     @BeforeEach
     void tagThePrimary() {
-        log.propose(new MetadataChange.PutTag(key("db1"), PENDING_TAG, PENDING_SETTINGS.toTag()));
+        log.propose(new MetadataChange.PutTag(
+                key("db1"), PendingSemiSync.TAG, TagText.format(new PendingSemiSync(PENDING_SETTINGS))));
     }
 
     private void observe(String topologyText, Instant probedAt) {
@@ -83,8 +86,8 @@ class PendingSemiSyncTest {
     }
 
     private boolean isTagged() {
-        Map<String, String> tags = log.state().metadata().tags().get(key("db1"));
-        return tags != null && tags.containsKey(PENDING_TAG);
+        Map<String, String> tags = TestTags.of(log.state()).get(key("db1"));
+        return tags != null && tags.containsKey(PendingSemiSync.TAG);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.Plan;
@@ -25,7 +26,6 @@ import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.ClusterLookup;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
@@ -37,8 +37,9 @@ import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
@@ -281,7 +282,7 @@ class ReconcilerTest {
         tickFor(2);
 
         assertThat(calls("db2")).contains("restoreNetTimeout 47");
-        assertThat(log.state().metadata().tags()).isEmpty();
+        assertThat(TestTags.of(log.state())).isEmpty();
     }
 
     @ParameterizedTest
@@ -293,7 +294,7 @@ class ReconcilerTest {
         tickFor(4);
 
         assertThat(calls("db2").contains("restoreNetTimeout 47")).isEqualTo(isRestored);
-        assertThat(log.state().metadata().tags()).isEmpty();
+        assertThat(TestTags.of(log.state())).isEmpty();
     }
 
     @ParameterizedTest
@@ -311,7 +312,7 @@ class ReconcilerTest {
         tickFor(10);
 
         assertThat(calls("db2")).doesNotContain("restoreNetTimeout 47");
-        assertThat(log.state().metadata().tags()).containsKey(DB2);
+        assertThat(TestTags.of(log.state())).containsKey(DB2);
     }
 
     @ParameterizedTest
@@ -328,7 +329,8 @@ class ReconcilerTest {
         reconciler.tick();
 
         assertThat(servers.server("db2").isIoThreadRunning()).isEqualTo(!isInMaintenance);
-        assertThat(ReconnectIntent.of(log.state(), DB2).isPresent()).isEqualTo(isInMaintenance);
+        assertThat(log.state().recordOf(DB2).get(ReconnectIntent.class).isPresent())
+                .isEqualTo(isInMaintenance);
     }
 
     @Test

@@ -6,11 +6,10 @@ import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.control.act.operations.run.FakeServer;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.reconcile.ReplicaReconnect.Permission;
-import io.quorate.control.act.reconcile.plan.ReconnectIntent;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.Blockage;
@@ -18,6 +17,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
@@ -59,7 +59,7 @@ class ReplicaReconnectTest {
 
         assertThat(replica.isIoThreadRunning()).isTrue();
         assertThat(replica.calls()).contains("restoreNetTimeout 47");
-        assertThat(ReconnectIntent.of(log.state(), DB2)).isEmpty();
+        assertThat(log.state().recordOf(DB2).get(ReconnectIntent.class)).isEmpty();
     }
 
     @Test
@@ -76,7 +76,7 @@ class ReplicaReconnectTest {
 
     @Test
     void nothingIsStoppedUnlessTheIntentIsCommitted() {
-        log.rejectNext(MetadataChange.PutTag.class);
+        log.rejectNext(PutEntry.class);
 
         reconnect.run();
 
@@ -113,7 +113,7 @@ class ReplicaReconnectTest {
         new ReplicaReconnect(mariaDbServers, log, TASKS, DB2, channel, () -> permission).run();
 
         assertThat(server.calls()).contains("stop IO").doesNotContain("start IO");
-        assertThat(ReconnectIntent.of(log.state(), DB2)).isEmpty();
+        assertThat(log.state().recordOf(DB2).get(ReconnectIntent.class)).isEmpty();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.quorate.consensus.statemachine.MetadataChange.PutTag;
 import io.quorate.consensus.statemachine.MetadataChange.UnlockServers;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.Acknowledgers;
@@ -113,9 +114,7 @@ class ChangedServersTest {
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(DB2), Optional.of(DB2))));
         if (isLossless) {
             log.propose(new PutTag(
-                    DB2,
-                    Acknowledgers.TAG,
-                    Acknowledgers.of(Set.of(Topologies.key("db3")), 1).toTag()));
+                    DB2, Acknowledgers.TAG, TagText.format(Acknowledgers.of(Set.of(Topologies.key("db3")), 1))));
         }
         probeAfter(() -> log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "")));
         return uid;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
@@ -51,9 +53,9 @@ class RestartedPrimaryTest {
     }
 
     private Optional<PrimaryRole> settingsInTag() {
-        return Optional.ofNullable(log.state().metadata().tags().get(DB1))
+        return Optional.ofNullable(TestTags.of(log.state()).get(DB1))
                 .map(tags -> tags.get(PrimaryRole.TAG))
-                .flatMap(PrimaryRole::parse);
+                .flatMap(text -> TestTags.parse(PrimaryRole.class, text));
     }
 
     @Test
@@ -70,7 +72,7 @@ class RestartedPrimaryTest {
 
     @Test
     void writesTheTagAgainIfItsCommitFails() {
-        log.rejectNext(MetadataChange.PutTag.class);
+        log.rejectNext(PutEntry.class);
         observe("db1 uptime=5s");
         assertThat(settingsInTag()).isEmpty();
 

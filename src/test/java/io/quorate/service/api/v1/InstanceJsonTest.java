@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.observe.readmodel.SampleServers;
 import io.quorate.model.Annotations;
 import io.quorate.model.Downtime;
@@ -107,7 +108,7 @@ class InstanceJsonTest {
     @Test
     void includesDowntimePromotionRuleAndUnresolvedHostname() throws IOException {
         Downtime downtime = new Downtime(key("db2"), "me", "why", NOW.minusSeconds(90), NOW.plusSeconds(30));
-        Annotations annotations = new Annotations(
+        Annotations annotations = TestTags.annotations(
                 Optional.of(downtime),
                 Optional.empty(),
                 Optional.empty(),

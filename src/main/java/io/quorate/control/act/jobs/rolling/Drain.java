@@ -95,13 +95,11 @@ final class Drain {
         ClusterSnapshot cluster = servers.cluster();
         DurabilityPolicy policy = cluster.policy().recovery().durability();
         boolean mayDegrade = new SpareServerCheck(cluster, key, Set.of()).mayDegradeIn(context.step());
-        boolean isRecorded = Optional.ofNullable(context.services()
-                        .log()
-                        .state()
-                        .metadata()
-                        .tags()
-                        .get(cluster.primary().key()))
-                .flatMap(Acknowledgers::inTags)
+        boolean isRecorded = context.services()
+                .log()
+                .state()
+                .recordOf(cluster.primary().key())
+                .get(Acknowledgers.class)
                 .filter(record -> record.servers().contains(key) && (record.isGuaranteed() || !mayDegrade))
                 .isPresent();
         return isRecorded

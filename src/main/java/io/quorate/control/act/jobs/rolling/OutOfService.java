@@ -1,12 +1,15 @@
 package io.quorate.control.act.jobs.rolling;
 
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.consensus.statemachine.RecordChange;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.jobs.JobContext;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingRestart;
+import io.quorate.model.RecordEntry.PendingRestart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,20 +35,18 @@ final class OutOfService {
 
     void tag(InstanceKey server) throws StepFailed {
         if (!taggedServers().contains(server)) {
-            store(new MetadataChange.PutTag(server, PendingRestart.TAG, reason));
+            store(RecordChange.put(server, metadata().recordOf(server), new PendingRestart(reason)));
         }
     }
 
     List<InstanceKey> taggedServers() {
-        return metadata().tags().entrySet().stream()
-                .filter(tags -> reason.equals(tags.getValue().get(PendingRestart.TAG)))
-                .map(tags -> tags.getKey())
-                .sorted()
+        return metadata().taggedServers().stream()
+                .filter(server -> metadata().recordOf(server).entries().contains(new PendingRestart(reason)))
                 .toList();
     }
 
     void removeTags() {
-        taggedServers().forEach(server -> context.commit(new MetadataChange.DeleteTag(server, PendingRestart.TAG)));
+        taggedServers().forEach(server -> context.commit(new RemoveEntry(server, new PendingRestart(reason))));
     }
 
     /** Begins or extends the job's downtime. It expires by itself if no leader continues the job. */
@@ -78,7 +79,7 @@ final class OutOfService {
         }
     }
 
-    private void store(MetadataChange change) throws StepFailed {
+    private void store(Change change) throws StepFailed {
         if (context.commit(change) instanceof Outcome.Refused refused) {
             throw new StepFailed("the server cannot be taken out of service: " + refused.reason());
         }

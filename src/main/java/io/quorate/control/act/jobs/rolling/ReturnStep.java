@@ -12,7 +12,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PendingRestart;
+import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.health.SemiSyncCluster;
@@ -86,7 +86,7 @@ final class ReturnStep {
             }
             servers.probe(key);
             servers.probe(cluster.primary().key());
-            boolean isRestored = !PendingRestart.isSetOn(servers.member(key))
+            boolean isRestored = !servers.member(key).record().has(PendingRestart.class)
                     && SemiSyncCluster.of(
                                     cluster.topology(),
                                     cluster.policy().recovery().durability())
@@ -101,7 +101,8 @@ final class ReturnStep {
                 .filter(SemiSyncCluster::isConnected)
                 .toList();
         int chosen = cluster.choice().choose(connected).size();
-        return cluster.directReplicas().stream().noneMatch(PendingRestart::isSetOn)
+        return cluster.directReplicas().stream()
+                        .noneMatch(member -> member.record().has(PendingRestart.class))
                 && cluster.readyCount() >= chosen
                 && Acknowledgers.of(primary).orElse(Acknowledgers.NONE).count()
                         >= Math.min(chosen, cluster.policy().countFor(cluster.primary()));

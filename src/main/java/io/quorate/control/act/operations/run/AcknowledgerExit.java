@@ -4,8 +4,6 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +37,10 @@ record AcknowledgerExit(InstanceKey server, InstanceKey source, OperationService
     }
 
     private boolean isRecordedAndDispensable() {
-        Optional<Map<String, String>> tags =
-                Optional.ofNullable(services.log().state().metadata().tags().get(source));
-        return tags.flatMap(Acknowledgers::inTags)
+        return services.log()
+                .state()
+                .recordOf(source)
+                .get(Acknowledgers.class)
                 .filter(record -> record.isGuaranteed()
                         && record.servers().contains(server)
                         && record.servers().size() > record.count())

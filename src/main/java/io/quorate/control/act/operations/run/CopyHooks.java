@@ -1,8 +1,8 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.ErasePermit;
 import java.util.Optional;
 
 /** The {@code CopyProcesses} hooks, which copy data to a server that has no clone plugin. */

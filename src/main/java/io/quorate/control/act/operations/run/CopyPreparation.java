@@ -8,9 +8,6 @@ import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.erase.ErasureGate;
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.Discard;
@@ -18,7 +15,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.copy.ErasePermit;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Baseline;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.RewindTarget;
 import java.util.Optional;
@@ -65,7 +65,7 @@ record CopyPreparation(
 
     /** Prepares the server, exports its errant transactions and records the copy. Returns why the copy must not start. */
     Optional<Refusal> run(UniqueTransactionExport export) {
-        String baseline;
+        Baseline baseline;
         try {
             baseline = baseline();
         } catch (ServerException e) {
@@ -80,7 +80,7 @@ record CopyPreparation(
                 : tracker.begin(record(baseline, ""));
     }
 
-    private Optional<Refusal> begin(String baseline, Optional<Discard.Export> saved) {
+    private Optional<Refusal> begin(Baseline baseline, Optional<Discard.Export> saved) {
         PendingCopy copy = record(baseline, saved.map(Discard.Export::describe).orElse(""));
         return new DiscardRecorder(gate.erasure(), gate.planned(), services)
                 .record(copy.request().id(), saved)
@@ -91,22 +91,22 @@ record CopyPreparation(
         return gate.planned().reversal().filter(found -> operation.isRewind()).map(Reversal::target);
     }
 
-    private String baseline() throws ServerException {
+    private Baseline baseline() throws ServerException {
         if (rewindTarget().isPresent()) {
-            return rewindTarget().get().gtids().toLine();
+            return Baseline.of(rewindTarget().get().gtids());
         }
-        return usesHooks() ? transactionsToCopy() : prepareClone();
+        return usesHooks() ? transactionsToCopy() : Baseline.afterClone(prepareClone());
     }
 
     /** The hooks may find that an earlier attempt has finished the copy, which is then older than the donor's data. */
-    private String transactionsToCopy() throws ServerException {
+    private Baseline transactionsToCopy() throws ServerException {
         return earlierAttempt().isPresent()
                 ? earlierAttempt().get().baseline()
                 : writers.to(donor())
                         .readStatus()
                         .executed()
-                        .map(GtidSet::toLine)
-                        .orElse("");
+                        .map(Baseline::of)
+                        .orElseGet(() -> Baseline.afterClone(""));
     }
 
     /** Returns the start time of the server's previous clone, which is visible only while the plugin is installed. */
@@ -139,7 +139,7 @@ record CopyPreparation(
         }
     }
 
-    private PendingCopy record(String baseline, String export) {
+    private PendingCopy record(Baseline baseline, String export) {
         Optional<PendingCopy> earlier = earlierAttempt();
         return new PendingCopy(
                 earlier.map(PendingCopy::request).orElseGet(this::newRequest),

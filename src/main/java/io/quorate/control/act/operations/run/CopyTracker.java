@@ -3,9 +3,10 @@ package io.quorate.control.act.operations.run;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.LosslessEndChange;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
@@ -14,14 +15,11 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.RewindStep;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.AttachAfterCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.ChannelSetup;
-import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
@@ -29,12 +27,13 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Phase;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -67,6 +66,8 @@ final class CopyTracker {
 
     /** Present once the gate's last check has refused this attempt, which has therefore deleted nothing. */
     private volatile Optional<Refusal> erasureRefusal = Optional.empty();
+
+    private volatile Optional<PendingCopy> lastWritten = Optional.empty();
 
     private boolean isStopped;
 
@@ -122,8 +123,8 @@ final class CopyTracker {
                 .isPresent();
     }
 
-    private Map<String, String> storedTags() {
-        return services.log().state().metadata().tags().getOrDefault(server(), new TreeMap<>());
+    private Optional<PendingCopy> stored() {
+        return services.log().state().recordOf(server()).get(PendingCopy.class);
     }
 
     /**
@@ -134,7 +135,7 @@ final class CopyTracker {
         if (operation.rejoiningServer().isEmpty()) {
             return Optional.empty();
         }
-        Optional<PendingCopy> earlier = PendingCopy.inTags(storedTags());
+        Optional<PendingCopy> earlier = stored();
         if (earlier.isPresent() || !(operation instanceof Provisioning copy && !copy.isRewind())) {
             return earlier.flatMap(record -> record.request().ownChannel());
         }
@@ -152,8 +153,8 @@ final class CopyTracker {
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
     Optional<Refusal> begin(PendingCopy copy) {
-        mayHaveChangedData = storedTags().containsKey(PendingCopy.TAG);
-        Optional<String> failure = ownership.rejectionReason().or(() -> await(put(PendingCopy.TAG, copy)));
+        mayHaveChangedData = stored().isPresent();
+        Optional<String> failure = ownership.rejectionReason().or(() -> await(put(copy)));
         if (failure.isPresent()) {
             return Optional.of(
                     Refusal.of(RefusalCode.NOT_LEADER, "the " + copy.noun() + " cannot be recorded: " + failure.get()));
@@ -171,7 +172,7 @@ final class CopyTracker {
             return Optional.empty();
         }
         PendingCopy copy = resumed.copy();
-        if (!PendingCopy.inTags(storedTags()).equals(Optional.of(copy))) {
+        if (!stored().equals(Optional.of(copy))) {
             return Optional.of(
                     Refusal.of(RefusalCode.TOPOLOGY_CHANGED, "the state of the " + copy.noun() + " has just changed"));
         }
@@ -214,7 +215,7 @@ final class CopyTracker {
         try (ServerGateway gateway = services.gateways().forOperations(server())) {
             Optional<CloneStatus> status = gateway.cloning()
                     .status()
-                    .filter(clone -> !clone.beginTime().equals(copy.baseline()));
+                    .filter(clone -> !clone.beginTime().equals(copy.baseline().previousClone()));
             boolean isRunning = status.filter(clone -> clone.state() == CloneStatus.State.RUNNING)
                     .isPresent();
             if (!isRunning && isAnotherServer(copy, gateway.probe())) {
@@ -303,7 +304,7 @@ final class CopyTracker {
         PendingCopy copy = current.orElseThrow().with(phase, 100);
         current = Optional.of(copy);
         return mayWrite(copy)
-                ? await(put(PendingCopy.TAG, copy))
+                ? await(put(copy))
                 : Optional.of("its tag " + PendingCopy.TAG + " can no longer be written");
     }
 
@@ -325,7 +326,7 @@ final class CopyTracker {
         if (!isStopped && !current.equals(Optional.of(copy))) {
             current = Optional.of(copy);
             if (mayWrite(copy)) {
-                put(PendingCopy.TAG, copy);
+                put(copy);
             }
         }
     }
@@ -333,8 +334,7 @@ final class CopyTracker {
     /** An operator may have removed the tag to give the copy up. */
     private boolean mayWrite(PendingCopy copy) {
         return ownership.rejectionReason().isEmpty()
-                && PendingCopy.inTags(storedTags())
-                        .filter(stored -> stored.request().equals(copy.request()))
+                && stored().filter(stored -> stored.request().equals(copy.request()))
                         .isPresent();
     }
 
@@ -350,7 +350,7 @@ final class CopyTracker {
             if (report instanceof OperationReport.FinishedRun run
                     && run.isDone()
                     && operation.rejoiningServer().isPresent()
-                    && storedTags().containsKey(PendingCopy.TAG)) {
+                    && stored().isPresent()) {
                 removeRecord();
             }
         } else if (report instanceof OperationReport.FinishedRun run) {
@@ -369,7 +369,7 @@ final class CopyTracker {
         if (run.isDone()) {
             if (mayWrite(copy)
                     && (copy.isRewind() || inheritDoubt(copy))
-                    && await(put(PendingCopy.FINISHED_TAG, copy.with(Phase.DONE, 100)))
+                    && await(failureOf(records().put(server(), new LastCopy(copy.with(Phase.DONE, 100)))))
                             .isEmpty()) {
                 removeRecord();
             }
@@ -399,7 +399,7 @@ final class CopyTracker {
     private boolean inheritDoubt(PendingCopy copy) {
         CopyDoubts doubts = new CopyDoubts(services);
         return doubts.of(copy, source())
-                .flatMap(doubt -> await(propose(new MetadataChange.PutTag(server(), IncompleteData.TAG, doubt))))
+                .flatMap(doubt -> await(failureOf(records().put(server(), doubt))))
                 .or(() -> doubts.dataErrorChange(copy.donor(), server()).flatMap(change -> await(propose(change))))
                 .isEmpty();
     }
@@ -442,25 +442,33 @@ final class CopyTracker {
     private void finish(PendingCopy copy) {
         stop();
         if (mayWrite(copy)) {
-            await(put(PendingCopy.TAG, copy));
+            await(put(copy));
         }
     }
 
     private void removeRecord() {
-        await(propose(new MetadataChange.DeleteTag(server(), PendingCopy.TAG)));
+        await(failureOf(records().remove(server(), PendingCopy.class)));
     }
 
-    private CompletionStage<Optional<String>> put(String tag, PendingCopy copy) {
-        return propose(new MetadataChange.PutTag(server(), tag, copy.toTag()));
+    /** Progress is written without waiting, so a write can meet the one before it. Only the latest is repeated. */
+    private CompletionStage<Optional<String>> put(PendingCopy copy) {
+        lastWritten = Optional.of(copy);
+        return failureOf(records().put(server(), copy, _ -> lastWritten.equals(Optional.of(copy)) && mayWrite(copy)));
+    }
+
+    private RecordWriter records() {
+        return new RecordWriter(services.log());
+    }
+
+    private CompletionStage<Optional<String>> propose(Change change) {
+        return failureOf(services.log().propose(change));
     }
 
     /** Completes with the reason for a failure. */
-    private CompletionStage<Optional<String>> propose(Change change) {
-        return services.log()
-                .propose(change)
-                .handle((outcome, failure) -> failure == null
-                        ? outcome.<Optional<String>>fold(id -> Optional.empty(), Optional::of)
-                        : Optional.of(String.valueOf(failure.getMessage())));
+    private static CompletionStage<Optional<String>> failureOf(CompletionStage<Outcome> proposal) {
+        return proposal.handle((outcome, failure) -> failure == null
+                ? outcome.<Optional<String>>fold(id -> Optional.empty(), Optional::of)
+                : Optional.of(String.valueOf(failure.getMessage())));
     }
 
     private Optional<String> await(CompletionStage<Optional<String>> proposal) {

@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.run;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -13,7 +14,6 @@ import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts.Failure;
 import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.control.act.operations.plan.move.Compatibility;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
@@ -22,6 +22,7 @@ import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.rewind.Reversibility;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,11 +138,12 @@ record ErasureReader(
     }
 
     private List<InstanceKey> recipients() {
-        return services.log().state().metadata().tags().entrySet().stream()
-                .filter(tags -> PendingCopy.inTags(tags.getValue())
+        ReplicatedState state = services.log().state();
+        return state.metadata().taggedServers().stream()
+                .filter(server -> state.recordOf(server)
+                        .get(PendingCopy.class)
                         .filter(copy -> copy.isTransferring() && copy.donor().equals(erasure.server()))
                         .isPresent())
-                .map(tags -> tags.getKey())
                 .toList();
     }
 

@@ -345,7 +345,7 @@ final class OperationRun {
         StepGuard guard = leaderAndShutdownGuard.and(precedence).and(copyTracker.untilSourceIsReplaced());
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
         returnToService.releaseFences(ready.plan(), operation);
-        PlanReport report = new PlanExecutor(writers, tasks, new TagStateStore(services, probedTopology))
+        PlanReport report = new PlanExecutor(writers, tasks, new RecordStateStore(services, probedTopology))
                 .run(
                         ready.plan(),
                         guard,

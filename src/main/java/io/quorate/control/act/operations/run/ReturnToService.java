@@ -3,8 +3,8 @@ package io.quorate.control.act.operations.run;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.IntentChange;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
@@ -54,10 +54,10 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
     /** A request that sets {@code read_only} on a server overrules the undo of an earlier recovery. */
     void cancelPendingUndo(FinishedRun report) {
         if (report.isDone() && report.operation() instanceof SwitchReadOnly request) {
-            Optional.ofNullable(log.state().metadata().tags().get(request.key()))
-                    .flatMap(PendingUndo::inTags)
-                    .ifPresent(undo ->
-                            tasks.await(log.propose(new MetadataChange.DeleteTag(request.key(), PendingUndo.TAG))));
+            log.state()
+                    .recordOf(request.key())
+                    .get(PendingUndo.class)
+                    .ifPresent(undo -> tasks.await(log.propose(new RemoveEntry(request.key(), undo))));
         }
     }
 

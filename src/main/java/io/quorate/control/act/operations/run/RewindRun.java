@@ -3,7 +3,7 @@ package io.quorate.control.act.operations.run;
 import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.erase.RewindRules;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
 import java.util.Optional;

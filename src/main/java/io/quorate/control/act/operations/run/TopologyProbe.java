@@ -13,15 +13,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ReplicaStall;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,11 +92,7 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
     }
 
     private static boolean isReconnecting(InstanceKey replica, ReplicatedLog log) {
-        return log.state()
-                .metadata()
-                .tags()
-                .getOrDefault(replica, Collections.emptySortedMap())
-                .containsKey(ReservedTags.FORCED_RECONNECT_TAG);
+        return log.state().recordOf(replica).has(ReconnectIntent.class);
     }
 
     private Observation probe(Member member, Topology knownTopology, Instant startedAt) {

@@ -111,7 +111,7 @@ record UniqueTransactionExport(
     private boolean hasReusedGtidsAmong(GtidSet gtidsAtStart, Instance server) {
         return facts.context()
                 .member(server.key())
-                .flatMap(LostTransactions::reusedGtidsFromTag)
+                .flatMap(LostTransactions::recordedReusedGtids)
                 .filter(reused -> reused.getClass() != gtidsAtStart.getClass()
                         || !reused.subtract(gtidsAtStart).equals(reused))
                 .isPresent();

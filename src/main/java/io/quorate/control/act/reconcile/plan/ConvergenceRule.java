@@ -48,8 +48,9 @@ public final class ConvergenceRule {
                         .filter(server -> !server.isReadOnly()
                                 && SemiSyncVerdict.of(server).canCommit())
                         .isEmpty()
-                && ServerFacts.tag(facts.state(), source, Acknowledgers.TAG)
-                        .flatMap(Acknowledgers::parse)
+                && facts.state()
+                        .recordOf(source)
+                        .get(Acknowledgers.class)
                         .map(record -> record.servers().contains(facts.key()))
                         .orElse(replica.get().semiSync().replicaEnabled());
     }

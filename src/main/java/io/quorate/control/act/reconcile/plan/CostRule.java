@@ -1,13 +1,13 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.RecoveryChange;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryCost;
 import io.quorate.model.RecoveryCost.Baseline;
 import io.quorate.model.RecoveryCost.Reason;
@@ -18,6 +18,7 @@ import io.quorate.model.Restarts;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.SettingRule;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Optional;
@@ -168,7 +169,7 @@ final class CostRule {
 
     private boolean mayHaveReusedGtids(Instance primary) {
         if (PendingCopy.mayResetBinaryLogOf(returned)) {
-            return LostTransactions.isTaggedWithReusedGtids(returned);
+            return returned.record().has(ReusedGtids.class);
         }
         return LostTransactions.gtidsReusedByFormerPrimary(
                         returned, primary, facts.state().recoveries().failoverStart(status))
@@ -188,7 +189,7 @@ final class CostRule {
                 || cost.verdict() != Verdict.POSSIBLY_LOST
                 || cost.transactions().isPresent()
                 || cost.reason() == Reason.GTIDS_REUSED
-                || facts.tag(PendingCopy.TAG).isPresent()
+                || facts.record().has(PendingCopy.class)
                 || !server.isReadOnly()
                 || server.semiSync().waitingCommits() > 0
                 || !UnreplicatedTransactions.of(executed, baseline.held()).isEmpty()) {

@@ -2,12 +2,13 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.Discards;
-import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
+import io.quorate.model.RecordEntry.RetainedGtids;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
@@ -41,9 +42,9 @@ final class DiscardRules {
         if (executed == null) {
             return Optional.empty();
         }
-        boolean isCopied = facts.tag(PendingCopy.FINISHED_TAG)
-                .flatMap(PendingCopy::parse)
-                .filter(copy -> copy.request().id().equals(discard.id()))
+        boolean isCopied = facts.record()
+                .get(LastCopy.class)
+                .filter(last -> last.copy().request().id().equals(discard.id()))
                 .isPresent();
         if (isCopied || !UnreplicatedTransactions.of(discard.gtids(), executed).isEmpty()) {
             return advance(facts, discard, Discard.State.DISCARDED);
@@ -104,8 +105,7 @@ final class DiscardRules {
     }
 
     private static boolean isBeingErased(ServerFacts facts) {
-        return facts.tag(PendingCopy.TAG).isPresent()
-                || facts.tag(ForgetErrant.RETAINED_GTIDS_TAG).isPresent();
+        return facts.record().has(PendingCopy.class) || facts.record().has(RetainedGtids.class);
     }
 
     private static Optional<ServerRepair> advance(ServerFacts facts, Discard discard, Discard.State next) {

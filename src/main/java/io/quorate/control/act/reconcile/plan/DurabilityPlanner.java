@@ -13,8 +13,8 @@ import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
@@ -90,8 +90,7 @@ public final class DurabilityPlanner {
     private Optional<DurabilityStep> removeObsoleteRecord() {
         return servers.stream()
                 .filter(server -> isPrimary(server) ? !policy.isLossless() : server.isLastCheckValid())
-                .filter(server ->
-                        ServerFacts.tag(state, server.key(), Acknowledgers.TAG).isPresent())
+                .filter(server -> state.recordOf(server.key()).has(Acknowledgers.class))
                 .findFirst()
                 .map(server -> new RemoveRecord(server.key()));
     }
@@ -101,8 +100,8 @@ public final class DurabilityPlanner {
         int wanted = policy.isLossless() ? policy.countFor(primary) : 0;
         Optional<SemiSyncSettings> declared =
                 wanted == 0 ? Optional.empty() : Optional.of(DurabilityPolicy.sourceSettings(wanted));
-        return ServerFacts.tag(state, primary.key(), PrimaryRole.TAG)
-                .flatMap(PrimaryRole::parse)
+        return state.recordOf(primary.key())
+                .get(PrimaryRole.class)
                 .filter(role -> role.semiSync()
                         .filter(settings -> settings.waitForReplicas() > wanted)
                         .isPresent())
@@ -119,8 +118,7 @@ public final class DurabilityPlanner {
     }
 
     private Optional<DurabilityStep> towardsLossless() {
-        Optional<Acknowledgers> stored =
-                ServerFacts.tag(state, primary.key(), Acknowledgers.TAG).flatMap(Acknowledgers::parse);
+        Optional<Acknowledgers> stored = state.recordOf(primary.key()).get(Acknowledgers.class);
         if (stored.isEmpty() && cluster.directReplicas().isEmpty()) {
             return Optional.empty();
         }
@@ -219,8 +217,9 @@ public final class DurabilityPlanner {
                 return Optional.empty();
             }
             // A job restarts an acknowledging replica only once commits no longer depend on it.
-            boolean isRestartWaiting =
-                    chosen.size() < awaited && cluster.acknowledging().stream().anyMatch(PendingRestart::isSetOn);
+            boolean isRestartWaiting = chosen.size() < awaited
+                    && cluster.acknowledging().stream()
+                            .anyMatch(member -> member.record().has(PendingRestart.class));
             return isRestartWaiting ? waitFor(ready, record) : lowerCountIfBlocked(record);
         }
         if (awaited > 0 && hasOtherSettings()) {

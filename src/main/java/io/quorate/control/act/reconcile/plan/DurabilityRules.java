@@ -12,6 +12,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
@@ -53,12 +54,12 @@ public final class DurabilityRules {
                 && before.impairments().replicaStall().isEmpty()
                 && after.impairments().replicaStall().isEmpty()
                 && previous.upstream().equals(latest.upstream())
-                && ServerFacts.tag(state, latest.key(), Acknowledgers.TAG).isEmpty();
+                && state.recordOf(latest.key()).get(Acknowledgers.class).isEmpty();
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server that is not registered as a member yet is handled at the next probe of another member.
-        boolean mayApply = facts.tag(Acknowledgers.TAG).isPresent()
+        boolean mayApply = facts.record().has(Acknowledgers.class)
                 || facts.policies()
                         .of(facts.key().toString())
                         .recovery()
@@ -70,7 +71,7 @@ public final class DurabilityRules {
     private static Optional<ServerRepair> nextRepair(ServerFacts facts, Topology topology) {
         RecoveryPolicy policy = facts.policy(topology);
         DurabilityPolicy durability = policy.durability();
-        boolean hasRecord = facts.tag(Acknowledgers.TAG).isPresent();
+        boolean hasRecord = facts.record().has(Acknowledgers.class);
         if ((!durability.isManaged() && !hasRecord)
                 || policy.scope().isObserveOnly()
                 || Claims.recoveryIn(facts.state(), topology).isPresent()) {
@@ -96,7 +97,7 @@ public final class DurabilityRules {
 
     /** Waits for newer probes of a co-primary, because the reset of a takeover's target may have come after its last one. */
     private static ServerRepair removeRecord(ServerFacts facts, Topology topology, DurabilityPolicy durability) {
-        ServerRepair removal = new ServerRepair.RemoveTag(facts.key(), Acknowledgers.TAG);
+        ServerRepair removal = facts.removal(Acknowledgers.class);
         return durability.isManaged()
                         && topology.member(facts.key())
                                 .filter(Member::isCoPrimary)
@@ -149,7 +150,7 @@ public final class DurabilityRules {
     private static boolean canWait(ReplicatedState state, SemiSyncCluster cluster, DurabilityStep step) {
         Instance primary = cluster.primary();
         boolean correctsRecord = step instanceof DurabilityStep.StoreRecord
-                && ServerFacts.tag(state, primary.key(), Acknowledgers.TAG).isPresent();
+                && state.recordOf(primary.key()).has(Acknowledgers.class);
         return enforcesLosslessPolicy(cluster)
                 && !primary.semiSync().hasTooFewReplicas()
                 && primary.impairments().commitStall().isEmpty()
@@ -216,7 +217,7 @@ public final class DurabilityRules {
                         .of(primary)
                         .filter(ServerStatus::isUnresolved)
                         .isPresent()
-                || ServerFacts.tag(state, primary, IsolationFence.TAG).isPresent();
+                || state.recordOf(primary).has(IsolationFence.class);
     }
 
     /**

@@ -4,7 +4,7 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Role;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -47,9 +47,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         }
         // The target of an unfinished takeover still has this server as its source. The convergence tells that from a
         // change by hand.
-        if (ServerFacts.tag(state, status.primary(), ReservedTags.REPLACED_SOURCE_TAG)
-                        .isPresent()
-                || isTargetStillToBeDisconnected(state)) {
+        if (state.recordOf(status.primary()).has(ReplacedSource.class) || isTargetStillToBeDisconnected(state)) {
             return false;
         }
         boolean successorKeepsChannel = !failoverResetsReplication || status.role() == Role.CO_PRIMARY;

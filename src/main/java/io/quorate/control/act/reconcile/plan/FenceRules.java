@@ -8,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
@@ -169,7 +170,7 @@ public final class FenceRules {
         // Fencing both servers would keep the failover from being undone when the candidate returns.
         boolean isWaitingForCandidate = server.isReadOnly()
                 && facts.statuses().isFenced(status.primary())
-                && facts.tag(PendingUndo.TAG).flatMap(PendingUndo::parse).isPresent();
+                && facts.record().has(PendingUndo.class);
         Optional<ServerStatus> candidateFence =
                 facts.statuses().of(status.primary()).filter(ServerStatus::isFenced);
         return mayBeReplaced && isWaitingForCandidate
@@ -184,7 +185,7 @@ public final class FenceRules {
     /** If the candidate has only the replicas that it always had, nothing shows a promotion, and the failover may yet be undone. */
     private boolean mayPause(Instance server) {
         return !server.isReadOnly()
-                && facts.tag(LostTransactions.REUSED_TAG).isEmpty()
+                && facts.record().get(ReusedGtids.class).isEmpty()
                 && facts.state()
                         .recoveries()
                         .recovery(status.recoveryUid())

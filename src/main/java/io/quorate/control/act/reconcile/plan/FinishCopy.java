@@ -1,8 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.control.act.operations.plan.Operation;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.AttachAfterCopy;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
@@ -11,6 +9,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,24 +22,23 @@ final class FinishCopy {
     private FinishCopy() {}
 
     /** The operation that began the copy holds the server's lock for as long as that operation runs. */
-    static Optional<ServerRepair> nextRepair(ServerFacts facts, String tag) {
+    static Optional<ServerRepair> nextRepair(ServerFacts facts, PendingCopy copy) {
         if (facts.isInMaintenance() || facts.latestValidObservation().isEmpty()) {
             return Optional.empty();
         }
         InstanceKey key = facts.key();
-        return PendingCopy.parse(tag)
-                .flatMap(copy -> source(facts, copy.request())
-                        .flatMap(source -> nextOperation(facts, copy, source))
-                        .map(operation -> new ServerRepair.RunOperation(
-                                operation,
-                                "interrupted copy",
-                                RETRY_DELAY,
-                                new ServerRepair.LogMessages(
-                                        copy.subject(key) + " is finished, and the server replicates",
-                                        /* logsSuccessAsWarning= */ false,
-                                        copy.subject(key) + " is not finished",
-                                        copy.subject(key) + " could not be finished"),
-                                Optional.empty())));
+        return source(facts, copy.request())
+                .flatMap(source -> nextOperation(facts, copy, source))
+                .map(operation -> new ServerRepair.RunOperation(
+                        operation,
+                        "interrupted copy",
+                        RETRY_DELAY,
+                        new ServerRepair.LogMessages(
+                                copy.subject(key) + " is finished, and the server replicates",
+                                /* logsSuccessAsWarning= */ false,
+                                copy.subject(key) + " is not finished",
+                                copy.subject(key) + " could not be finished"),
+                        Optional.empty()));
     }
 
     private static Optional<Operation> nextOperation(ServerFacts facts, PendingCopy copy, InstanceKey source) {

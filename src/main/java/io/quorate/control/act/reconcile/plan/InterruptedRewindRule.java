@@ -5,8 +5,8 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.SingleServerOperation;
 import io.quorate.control.act.operations.plan.SingleServerPlans;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,8 +22,8 @@ final class InterruptedRewindRule {
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
-        return facts.tag(PendingCopy.TAG)
-                .flatMap(PendingCopy::parse)
+        return facts.record()
+                .get(PendingCopy.class)
                 .filter(copy ->
                         copy.isRewind() && copy.phase() == PendingCopy.Phase.REWINDING && !facts.isInMaintenance())
                 .flatMap(copy -> facts.reachableInstance(key))

@@ -5,6 +5,7 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import java.util.List;
@@ -28,8 +29,8 @@ public final class IsolationRules {
     private IsolationRules() {}
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return facts.tag(IsolationFence.TAG)
-                .map(IsolationFence::parse)
+        return facts.record()
+                .get(IsolationFence.class)
                 .flatMap(fence -> facts.topology().flatMap(cluster -> nextRepair(facts, fence, cluster)));
     }
 
@@ -37,7 +38,7 @@ public final class IsolationRules {
         InstanceKey key = facts.key();
         if (facts.statuses().isFenced(key)) {
             // A failover replaced the server, so the ordinary fence applies.
-            return Optional.of(new ServerRepair.RemoveTag(key, IsolationFence.TAG));
+            return Optional.of(facts.removal(IsolationFence.class));
         }
         boolean isAvailable = !facts.isInMaintenance()
                 && cluster.member(key).filter(Member::isLastCheckValid).isPresent();

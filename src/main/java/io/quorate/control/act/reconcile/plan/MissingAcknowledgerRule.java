@@ -36,9 +36,8 @@ final class MissingAcknowledgerRule {
     }
 
     private static boolean isExpectedBy(InstanceKey primary, ServerFacts facts) {
-        Acknowledgers record = ServerFacts.tag(facts.state(), primary, Acknowledgers.TAG)
-                .flatMap(Acknowledgers::parse)
-                .orElse(Acknowledgers.NONE);
+        Acknowledgers record =
+                facts.state().recordOf(primary).get(Acknowledgers.class).orElse(Acknowledgers.NONE);
         return record.isGuaranteed()
                 && !DurabilityRules.isPrimaryInDoubt(facts.state(), primary)
                 && facts.topology()

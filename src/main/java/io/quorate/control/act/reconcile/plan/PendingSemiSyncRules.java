@@ -1,10 +1,9 @@
 package io.quorate.control.act.reconcile.plan;
 
-import static io.quorate.model.SemiSyncSettings.PENDING_TAG;
-
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
 import java.time.Duration;
@@ -12,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Completes a failover that could not enable semi-sync: enables semi-sync on the server with
- * {@link SemiSyncSettings#PENDING_TAG} once enough replicas can acknowledge. The tag is then removed, so that an
+ * {@link PendingSemiSync} once enough replicas can acknowledge. The tag is then removed, so that an
  * operator can disable semi-sync later without Quorate enabling it again.
  */
 final class PendingSemiSyncRules {
@@ -25,7 +24,7 @@ final class PendingSemiSyncRules {
         return taggedServer(facts)
                 .filter(server ->
                         isTagObsolete(facts, server) && facts.topology().isPresent())
-                .map(server -> new ServerRepair.RemoveTag(facts.key(), PENDING_TAG));
+                .map(server -> facts.removal(PendingSemiSync.class));
     }
 
     static Optional<ServerRepair> enableIfPossible(ServerFacts facts) {
@@ -34,13 +33,13 @@ final class PendingSemiSyncRules {
                 .flatMap(server -> facts.topology()
                         .filter(cluster ->
                                 isAllowed(facts, cluster) && EnablePendingSemiSync.canEnable(server, cluster)))
-                .flatMap(cluster -> facts.tag(PENDING_TAG))
-                .flatMap(SemiSyncSettings::parse)
-                .map(settings -> repair(facts.key(), settings));
+                .flatMap(cluster -> facts.record().get(PendingSemiSync.class))
+                .map(pending -> repair(facts, pending.settings()));
     }
 
     private static Optional<Instance> taggedServer(ServerFacts facts) {
-        return facts.tag(PENDING_TAG)
+        return facts.record()
+                .get(PendingSemiSync.class)
                 .filter(tag -> !facts.statuses().isFenced(facts.key()))
                 .flatMap(tag -> facts.reachableInstance(facts.key()));
     }
@@ -52,7 +51,7 @@ final class PendingSemiSyncRules {
                 && server.isReadOnly()
                 && facts.latestValidObservation()
                         .flatMap(Observation::lastSeen)
-                        .filter(facts.tagFirstSeenAt(PENDING_TAG)::isBefore)
+                        .filter(facts.firstSeenAt(PendingSemiSync.class)::isBefore)
                         .isPresent();
         boolean isManagedByPolicy = facts.topology()
                 .filter(cluster -> facts.policy(cluster).durability().isManaged())
@@ -66,16 +65,17 @@ final class PendingSemiSyncRules {
                 && facts.isInService(cluster);
     }
 
-    private static ServerRepair repair(InstanceKey key, SemiSyncSettings settings) {
+    private static ServerRepair repair(ServerFacts facts, SemiSyncSettings settings) {
+        InstanceKey key = facts.key();
         return new ServerRepair.RunOperation(
                 new EnablePendingSemiSync(key, settings),
-                PENDING_TAG,
+                PendingSemiSync.TAG,
                 RETRY_DELAY,
                 new ServerRepair.LogMessages(
                         "Enabled semi-sync on " + key + ", which now has enough acknowledging replicas",
                         /* logsSuccessAsWarning= */ false,
                         "Semi-sync stays off on " + key + " for now",
                         "Failed to enable semi-sync on " + key + "; retrying"),
-                Optional.of(new ServerRepair.RemoveTag(key, PENDING_TAG)));
+                Optional.of(facts.removal(PendingSemiSync.class)));
     }
 }

@@ -45,7 +45,7 @@ final class PrimaryWritesRule {
         this.intent = intent;
         this.primary = intent.primary();
         this.attempts = intent.attempts();
-        this.removeTag = new ServerRepair.RemoveTag(primary, PendingUndo.TAG);
+        this.removeTag = facts.removal(PendingUndo.class);
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
@@ -72,7 +72,7 @@ final class PrimaryWritesRule {
         }
         if (server.isReplica() || !server.isReadOnly()) {
             return Optional.of(
-                    new ServerRepair.AfterGracePeriod(intent.tag().toTag(), LATE_STATEMENT_PERIOD, removeTag));
+                    new ServerRepair.AfterGracePeriod(intent.tag().toString(), LATE_STATEMENT_PERIOD, removeTag));
         }
         if (isLeftToRestartRules
                 || isGivenUp()
@@ -151,7 +151,7 @@ final class PrimaryWritesRule {
                         /* logsSuccessAsWarning= */ true,
                         "Cannot " + operation.describe() + " yet",
                         "Failed to " + operation.describe() + "; retrying"),
-                Optional.of(new ServerRepair.FinishUndo(primary, message)));
+                Optional.of(new ServerRepair.FinishUndo(primary, intent.tag(), message)));
     }
 
     private boolean isAvailable(InstanceKey server) {

@@ -3,7 +3,8 @@ package io.quorate.control.act.reconcile.plan;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import java.time.Duration;
@@ -25,7 +26,8 @@ final class ReconnectRules {
 
     /** Finishes a forced reconnect that another process began, as shown by the replica's {@link ReconnectIntent} tag. */
     static Optional<ServerRepair> finishOrphanedReconnect(ServerFacts facts) {
-        ReconnectIntent intent = ReconnectIntent.of(facts.state(), facts.key()).orElse(null);
+        ReconnectIntent intent =
+                facts.state().recordOf(facts.key()).get(ReconnectIntent.class).orElse(null);
         if (intent == null || facts.activity().isReconnecting(facts.key())) {
             return Optional.empty();
         }
@@ -39,16 +41,16 @@ final class ReconnectRules {
         return facts.latestValidObservation()
                 .flatMap(observation -> channelOf(facts, observation, intent.source()))
                 .<ServerRepair>map(channel -> new ServerRepair.FinishReconnect(facts.key(), channel))
-                .or(() -> restoreNetTimeoutAfterPromotion(facts));
+                .or(() -> restoreNetTimeoutAfterPromotion(facts, intent));
     }
 
     /** A promoted server has no thread to start. */
-    private static Optional<ServerRepair> restoreNetTimeoutAfterPromotion(ServerFacts facts) {
-        return facts.probedSince(facts.key(), facts.tagFirstSeenAt(ReconnectIntent.TAG))
+    private static Optional<ServerRepair> restoreNetTimeoutAfterPromotion(ServerFacts facts, ReconnectIntent intent) {
+        return facts.probedSince(facts.key(), facts.firstSeenAt(ReconnectIntent.class))
                 .filter(server -> server.channels().isEmpty()
                         && Claims.recoveryOn(facts.state(), facts.key()).isEmpty()
                         && facts.state().clusterIntents().changing(facts.key()).isEmpty())
-                .map(server -> new ServerRepair.RestoreNetTimeout(facts.key(), ReconnectIntent.TAG));
+                .map(server -> new ServerRepair.RestoreNetTimeout(facts.key(), intent, intent.netTimeoutSeconds()));
     }
 
     /**
@@ -61,21 +63,23 @@ final class ReconnectRules {
                 .flatMap(replica -> replica.channels().stream())
                 .filter(channel -> channel.source().equals(source))
                 .findFirst()
-                .or(() -> facts.probedSince(facts.key(), facts.tagFirstSeenAt(ReconnectIntent.TAG))
+                .or(() -> facts.probedSince(facts.key(), facts.firstSeenAt(ReconnectIntent.class))
                         .flatMap(replica -> observation.channel()));
     }
 
     static Optional<ServerRepair> restoreNetTimeout(ServerFacts facts) {
-        return facts.tag(OriginalNetTimeout.TAG)
-                .flatMap(OriginalNetTimeout::parse)
-                .filter(seconds -> !facts.now()
-                        .isBefore(facts.tagFirstSeenAt(OriginalNetTimeout.TAG).plus(RESTORE_DELAY)))
-                .filter(seconds -> facts.latestValidObservation().isPresent()
+        return facts.record()
+                .get(OriginalNetTimeout.class)
+                .filter(original -> !facts.now()
+                        .isBefore(facts.firstSeenAt(OriginalNetTimeout.class).plus(RESTORE_DELAY)))
+                .filter(original -> facts.latestValidObservation().isPresent()
                         && !facts.activity().isBeingMoved(facts.key())
                         && !facts.activity().isReconnecting(facts.key()))
-                .flatMap(seconds -> clusterIfChangesAllowed(facts, /* ignoresMaintenance= */ false))
-                .filter(cluster -> Claims.recoveryIn(facts.state(), cluster).isEmpty())
-                .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key(), OriginalNetTimeout.TAG));
+                .filter(original -> clusterIfChangesAllowed(facts, /* ignoresMaintenance= */ false)
+                        .filter(cluster ->
+                                Claims.recoveryIn(facts.state(), cluster).isEmpty())
+                        .isPresent())
+                .map(original -> new ServerRepair.RestoreNetTimeout(facts.key(), original, original.seconds()));
     }
 
     private static Optional<Topology> clusterIfChangesAllowed(ServerFacts facts, boolean ignoresMaintenance) {

@@ -1,7 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.RecoveryHistory;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -13,6 +12,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.SettingRule;
 import io.quorate.model.ThreadState;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.jobs.JobStep;
@@ -41,7 +41,7 @@ final class RejoinRules {
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server with an unfinished copy may have lost its data but not its GTIDs, so it must not simply rejoin.
-        Optional<String> pendingCopy = facts.tag(PendingCopy.TAG);
+        Optional<PendingCopy> pendingCopy = facts.record().get(PendingCopy.class);
         if (pendingCopy.isPresent()) {
             return facts.isDowntimedByOperator() ? Optional.empty() : FinishCopy.nextRepair(facts, pendingCopy.get());
         }

@@ -1,10 +1,13 @@
 package io.quorate.control.act.reconcile.plan;
 
-import io.quorate.model.OriginalNetTimeout;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.PendingSemiSync;
+import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RelaxedSyncing;
-import io.quorate.model.ReservedTags;
-import io.quorate.model.SemiSyncSettings;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,15 +21,15 @@ import java.util.Optional;
  */
 public final class RepairRules {
 
-    /** The server tags that mark a change that Quorate has yet to finish or undo. */
-    public static final List<String> UNFINISHED_WORK_TAGS = List.of(
-            ReconnectIntent.TAG,
-            OriginalNetTimeout.TAG,
-            RelaxedSyncing.TAG,
-            IsolationFence.TAG,
-            SemiSyncSettings.PENDING_TAG,
-            PendingUndo.TAG,
-            ReservedTags.REPLACED_SOURCE_TAG);
+    /** The entries that mark a change that Quorate has yet to finish or undo. */
+    public static final List<Class<? extends RecordEntry>> UNFINISHED_WORK = List.of(
+            ReconnectIntent.class,
+            OriginalNetTimeout.class,
+            RelaxedSyncing.class,
+            IsolationFence.class,
+            PendingSemiSync.class,
+            PendingUndo.class,
+            ReplacedSource.class);
 
     /** The event that causes a rule to be evaluated. */
     public enum Trigger {
@@ -39,7 +42,7 @@ public final class RepairRules {
         CLUSTER_PROBE,
         /** An observation of the cluster's current primary, as recorded in the server's status. */
         PRIMARY_PROBE,
-        /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or an unfinished intent. */
+        /** Once a second, for a server with an entry of {@link #UNFINISHED_WORK} or an unfinished intent. */
         TIMER
     }
 

@@ -8,6 +8,7 @@ import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.RepairProgress.Problem;
 import io.quorate.model.RepairProgress.State;
@@ -45,7 +46,7 @@ public final class ReplicationRepairRule {
         InstanceKey root = topology.primary().map(Member::key).orElse(key);
         this.primary = successorOfSource.or(() -> successorOf(facts, root)).orElse(root);
         this.policy = facts.policies().of(primary.toString()).values();
-        this.stored = facts.tag(RepairProgress.TAG).flatMap(RepairProgress::parse);
+        this.stored = facts.record().get(RepairProgress.class);
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
@@ -56,7 +57,7 @@ public final class ReplicationRepairRule {
         Optional<InstanceKey> successorOfSource = server.upstream().flatMap(source -> successorOfSource(facts, source));
         boolean isHealthy =
                 !server.isReplica() || (server.isReplicating() && server.isReadOnly() && successorOfSource.isEmpty());
-        if (isHealthy && facts.tag(RepairProgress.TAG).isEmpty()) {
+        if (isHealthy && facts.record().get(RepairProgress.class).isEmpty()) {
             return Optional.empty();
         }
         return facts.topology()
@@ -131,7 +132,7 @@ public final class ReplicationRepairRule {
                         .filter(status -> status.isUnresolved()
                                 && (status.role() != ServerStatus.Role.REPLICA || status.isRepointPending()))
                         .isPresent()
-                || facts.tag(ReconnectIntent.TAG).isPresent()
+                || facts.record().has(ReconnectIntent.class)
                 || facts.activity().isReconnecting(key)
                 || facts.activity().isBeingMoved(key);
     }
@@ -225,7 +226,7 @@ public final class ReplicationRepairRule {
     }
 
     private Optional<ServerRepair> removeTag() {
-        return facts.tag(RepairProgress.TAG).map(value -> new ServerRepair.RemoveTag(key, RepairProgress.TAG));
+        return facts.record().get(RepairProgress.class).map(value -> facts.removal(RepairProgress.class));
     }
 
     private Duration gracePeriod() {

@@ -59,8 +59,8 @@ final class RequiredGtidsRule {
             return hasRestarted && !primary.isReadOnly() ? drop : Optional.empty();
         }
         // A resumed recovery reports a restart from before its own start.
-        String loss = new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()).toTag();
-        boolean isReported = facts.tag(LostCommits.TAG).equals(Optional.of(loss));
+        boolean isReported =
+                facts.record().entries().contains(new LostCommits(LostCommits.Certainty.KNOWN, recovery.uid()));
         if (!hasRestarted && !isReported) {
             // Only an operator can remove GTIDs from a running server.
             return drop;

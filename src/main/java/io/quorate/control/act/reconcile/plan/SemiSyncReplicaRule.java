@@ -13,7 +13,7 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingRestart;
+import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
@@ -70,7 +70,7 @@ final class SemiSyncReplicaRule {
                 scope.primaryFilter().matches(cluster.name(), facts.clusters().aliasOf(facts.key()))
                         && !facts.areRecoveriesDisabled();
         return !scope.isObserveOnly()
-                && (hasAutomaticFailover || facts.tag(PendingRestart.TAG).isPresent())
+                && (hasAutomaticFailover || facts.record().has(PendingRestart.class))
                 // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
                 // them as successful.
                 && !facts.statuses().isFenced(facts.key())

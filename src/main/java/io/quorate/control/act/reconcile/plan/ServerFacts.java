@@ -1,6 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -12,6 +13,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.claims.Claim;
@@ -30,8 +33,7 @@ import java.util.stream.Stream;
  * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}
  * @param startTimeWhenLastReadOnly for a former primary or lost replica, the start time of mysqld at the last probe
  *     that showed the server read-only; used to detect a restart since that probe
- * @param tagFirstSeenTimes when this leader first saw each of the {@link RepairRules#UNFINISHED_WORK_TAGS} on the
- *     server
+ * @param firstSeenTimes when this leader first saw each entry of {@link RepairRules#UNFINISHED_WORK} on the server
  */
 public record ServerFacts(
         InstanceKey key,
@@ -43,7 +45,7 @@ public record ServerFacts(
         Duration failedPrimaryWaitPeriod,
         Activity activity,
         Optional<Instant> startTimeWhenLastReadOnly,
-        Map<String, Instant> tagFirstSeenTimes,
+        Map<Class<?>, Instant> firstSeenTimes,
         Instant now) {
 
     /** Reports the other work that this node is running on a replica. */
@@ -87,16 +89,17 @@ public record ServerFacts(
         return state.metadata().losslessEndOf(key);
     }
 
-    Optional<String> tag(String name) {
-        return tag(state, key, name);
+    ServerRecord record() {
+        return state.recordOf(key);
     }
 
-    public static Optional<String> tag(ReplicatedState state, InstanceKey server, String name) {
-        return Optional.ofNullable(state.metadata().tags().get(server)).map(tags -> tags.get(name));
+    /** The repair that removes this entry, which the record must have. */
+    ServerRepair removal(Class<? extends RecordEntry> type) {
+        return new ServerRepair.Commit(RecordChange.remove(key, record(), type).orElseThrow());
     }
 
-    Instant tagFirstSeenAt(String name) {
-        return tagFirstSeenTimes.getOrDefault(name, now);
+    Instant firstSeenAt(Class<? extends RecordEntry> type) {
+        return firstSeenTimes.getOrDefault(type, now);
     }
 
     Optional<Topology> topology() {

@@ -5,6 +5,9 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
+import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
@@ -69,8 +72,8 @@ public sealed interface ServerRepair {
     /** Enables replica-side semi-sync, and reconnects the replica so that the setting takes effect. */
     record RestoreAcknowledger(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
 
-    /** @param tag holds the original timeout, and is removed afterwards */
-    record RestoreNetTimeout(InstanceKey replica, String tag) implements ServerRepair {}
+    /** @param entry holds the original timeout, and is removed afterwards */
+    record RestoreNetTimeout(InstanceKey replica, RecordEntry entry, long seconds) implements ServerRepair {}
 
     /** Makes a primary writable again after an isolated Quorate node fenced it, unless a failover replaced it. */
     record EndIsolationFence(InstanceKey primary, IsolationFence fence, Topology cluster) implements ServerRepair {}
@@ -130,10 +133,8 @@ public sealed interface ServerRepair {
     /** Completes or rolls back a takeover, or completes a failover, that ended while one of its servers did not answer. */
     record ResumeRecovery(RecoveryRecord recovery, Duration retryDelay) implements ServerRepair {}
 
-    /** Records a finished undo in the timeline, and removes its tag. */
-    record FinishUndo(InstanceKey server, String message) implements ServerRepair {}
-
-    record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
+    /** Records a finished undo in the timeline, and removes its entry. */
+    record FinishUndo(InstanceKey server, PendingUndo undo, String message) implements ServerRepair {}
 
     /**
      * Runs an operation, which locks the server, probes it again and gives way to recoveries.

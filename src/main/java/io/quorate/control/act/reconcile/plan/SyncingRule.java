@@ -1,17 +1,17 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.SingleServerOperation;
 import io.quorate.control.act.operations.plan.SingleServerPlans;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RelaxedSyncing;
-import io.quorate.model.ReplicationGap;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,29 +24,26 @@ final class SyncingRule {
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
-        RelaxedSyncing record =
-                facts.tag(RelaxedSyncing.TAG).flatMap(RelaxedSyncing::parse).orElse(null);
+        RelaxedSyncing record = facts.record().get(RelaxedSyncing.class).orElse(null);
         Observation observation = facts.latestValidObservation().orElse(null);
         if (record == null
                 || observation == null
                 || Claims.recoveryOn(facts.state(), key).isPresent()) {
             return Optional.empty();
         }
-        ServerRepair removeTag = new ServerRepair.RemoveTag(key, RelaxedSyncing.TAG);
+        ServerRepair removeTag = facts.removal(RelaxedSyncing.class);
         if (record.isInterruptedByRestart(observation)) {
-            // The restart has restored the settings. A tag that lists a gap would be removed once that gap is filled.
-            boolean isMarked = facts.tag(ReplicationGap.TAG)
-                    .filter(value -> ReplicationGap.fromTagValue(value)
-                            .filter(gap -> !gap.missing().isEmpty())
-                            .isEmpty())
+            // The restart has restored the settings. An entry that lists a gap would be removed once that gap is
+            // filled.
+            boolean isMarked = facts.record()
+                    .get(IncompleteData.class)
+                    .filter(entry -> entry.missing().isEmpty())
                     .isPresent();
             return Optional.of(
                     isMarked
                             ? removeTag
-                            : new ServerRepair.Commit(new MetadataChange.PutTag(
-                                    key,
-                                    ReplicationGap.TAG,
-                                    ReplicationGap.unsynced().tagValue())));
+                            : new ServerRepair.Commit(RecordChange.put(
+                                    key, facts.record(), IncompleteData.of(IncompleteData.Cause.UNSYNCED))));
         }
         return Optional.of(new ServerRepair.RunOperation(
                 new Restore(key, record),

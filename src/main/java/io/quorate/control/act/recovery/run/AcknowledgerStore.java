@@ -1,14 +1,13 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,8 +15,11 @@ import java.util.concurrent.CompletionStage;
 public final class AcknowledgerStore {
 
     private final RecoveryContext context;
-    private Optional<MetadataChange.PutTag> latestChange = Optional.empty();
-    private CompletionStage<Optional<String>> latestCommit = CompletableFuture.completedFuture(Optional.empty());
+
+    private record Write(InstanceKey primary, Acknowledgers record) {}
+
+    private volatile Optional<Write> latestChange = Optional.empty();
+    private CompletionStage<Verdict> latestCommit = CompletableFuture.completedFuture(Verdict.allowed());
 
     public AcknowledgerStore(RecoveryContext context) {
         this.context = context;
@@ -25,8 +27,7 @@ public final class AcknowledgerStore {
 
     /** The server's committed record. */
     public Optional<Acknowledgers> read(InstanceKey server) {
-        return Acknowledgers.inTags(
-                context.services().log().state().metadata().tags().getOrDefault(server, new TreeMap<>()));
+        return context.records().of(server).get(Acknowledgers.class);
     }
 
     /**
@@ -43,34 +44,29 @@ public final class AcknowledgerStore {
                 topology.members().stream().map(Member::observation).toList(),
                 key -> topology.member(key)
                         .map(member -> key.equals(server)
-                                ? member.annotations().withTag(Acknowledgers.TAG, record.map(Acknowledgers::toTag))
+                                ? member.annotations().with(Acknowledgers.class, record)
                                 : member.annotations())
                         .orElse(Annotations.NONE));
     }
 
     /** Proposes the new primary's record, unless there is none or it has just been proposed. Returns at once. */
     public void propose(Optional<SemiSyncRoles> roles) {
-        Optional<MetadataChange.PutTag> change = roles.flatMap(assigned -> assigned.record()
-                .map(record -> new MetadataChange.PutTag(assigned.primary(), Acknowledgers.TAG, record.toTag())));
+        Optional<Write> change =
+                roles.flatMap(assigned -> assigned.record().map(record -> new Write(assigned.primary(), record)));
         if (change.isEmpty() || change.equals(latestChange)) {
             return;
         }
         latestChange = change;
-        // A former leader's proposal would be forwarded, and could replace a newer record.
-        latestCommit = context.mustStop()
-                ? CompletableFuture.completedFuture(
-                        Optional.of("this node may no longer store the acknowledging replicas"))
-                : context.services()
-                        .log()
-                        .propose(change.get())
-                        .handle((outcome, error) -> error == null
-                                ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                                : Optional.of("failed to store the acknowledging replicas: " + error.getMessage()));
+        latestCommit =
+                context.records().put(change.get().primary(), change.get().record(), _ -> latestChange.equals(change));
     }
 
     /** As {@link #propose}, but waits for the commit. Returns the reason if the commit fails. */
     public Optional<String> commit(Optional<SemiSyncRoles> roles) {
         propose(roles);
-        return latestChange.isEmpty() ? Optional.empty() : context.tasks().await(latestCommit);
+        return context.tasks()
+                .await(latestCommit)
+                .objection()
+                .map(reason -> "the acknowledging replicas are not stored: " + reason);
     }
 }

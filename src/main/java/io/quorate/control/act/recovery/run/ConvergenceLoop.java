@@ -160,7 +160,7 @@ public record ConvergenceLoop(
 
         @Override
         public Optional<Acknowledgers> acknowledgersOf(InstanceKey primary) {
-            return Optional.ofNullable(state().metadata().tags().get(primary)).flatMap(Acknowledgers::inTags);
+            return state().recordOf(primary).get(Acknowledgers.class);
         }
 
         @Override

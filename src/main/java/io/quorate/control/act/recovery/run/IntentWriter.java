@@ -7,17 +7,16 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -113,11 +112,10 @@ public final class IntentWriter {
 
     /** Records a replica of a failed server. An I/O thread that an error or a forced reconnect has stopped is to run again. */
     public void addAsFound(Instance replica, ReplicationChannel channel) {
-        Map<String, String> tags =
-                context.services().log().state().metadata().tags().get(replica.key());
+
         boolean isInterrupted =
                 (channel.ioError().isPresent() && channel.sqlThread().isRunning())
-                        || (tags != null && tags.containsKey(ReservedTags.FORCED_RECONNECT_TAG));
+                        || context.records().of(replica.key()).has(ReconnectIntent.class);
         add(
                 replica,
                 ServerIntent.Threads.startedIn(channel)

@@ -5,11 +5,11 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Values;
+import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.log.ReplicatedLog;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.OriginalNetTimeout;
+import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -77,14 +77,14 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
 
     @Override
     public boolean storeNetTimeout(InstanceKey replica, long seconds) {
-        CompletionStage<Boolean> isCommitted = log.propose(
-                        new MetadataChange.PutTag(replica, OriginalNetTimeout.TAG, Long.toString(seconds)))
+        CompletionStage<Boolean> isCommitted = new RecordWriter(log)
+                .put(replica, new OriginalNetTimeout(seconds))
                 .handle((outcome, failure) -> failure == null && outcome.isDone());
         return tasks.await(isCommitted, COMMIT_TIMEOUT).orElse(false);
     }
 
     @Override
     public void markNetTimeoutRestored(InstanceKey replica) {
-        var _ = log.propose(new MetadataChange.DeleteTag(replica, OriginalNetTimeout.TAG));
+        var _ = new RecordWriter(log).remove(replica, OriginalNetTimeout.class);
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.control.act.recovery.run;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.consensus.statemachine.DerivedIntents;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
@@ -51,9 +50,11 @@ public record PausedWrites(RecoveryContext context) {
                 .notRestartedSince(pausedAt)
                 .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
         // A takeover leaves the primary's semi-sync on, but an isolated node that fences the server turns it off.
-        boolean isLossless = Optional.ofNullable(
-                        context.services().log().state().metadata().tags().get(primary()))
-                .flatMap(Acknowledgers::inTags)
+        boolean isLossless = context.services()
+                .log()
+                .state()
+                .recordOf(primary())
+                .get(Acknowledgers.class)
                 .filter(Acknowledgers::isGuaranteed)
                 .isPresent();
         return context.request().isTakeover() && isLossless ? required.withSemiSync() : required;
@@ -117,7 +118,7 @@ public record PausedWrites(RecoveryContext context) {
             return Optional.empty();
         }
         Topology servers = context.probes()
-                .withCurrentRoleTag(
+                .withCurrentRole(
                         context.probes()
                                 .refresh(
                                         knownTopology,
@@ -199,9 +200,7 @@ public record PausedWrites(RecoveryContext context) {
 
     /** The old primary's committed tag, which an earlier recovery may have set. */
     private Optional<PendingUndo> ofPrimary() {
-        return Optional.ofNullable(
-                        context.services().log().state().metadata().tags().get(primary()))
-                .flatMap(PendingUndo::inTags);
+        return context.services().log().state().recordOf(primary()).get(PendingUndo.class);
     }
 
     /** Tags the server, and waits for the commit. Returns the reason if that fails. */
@@ -212,21 +211,14 @@ public record PausedWrites(RecoveryContext context) {
                 && !own.isPlanned()
                 && own.intent().flatMap(RecoveryIntent::successor).isEmpty();
         long id = (hasLostCandidate ? history().attemptsUpTo(own).get(0) : own).id();
-        String value = new PendingUndo(id, since, needsSemiSync).toTag();
         return context.tasks()
-                .await(context.services()
-                        .log()
-                        .propose(new MetadataChange.PutTag(server, PendingUndo.TAG, value))
-                        .handle((outcome, error) -> Optional.ofNullable(error)
-                                .map(cause -> "failed to tag " + server + " " + PendingUndo.TAG + ": "
-                                        + cause.getMessage())));
+                .await(context.records().put(server, new PendingUndo(id, since, needsSemiSync)))
+                .objection();
     }
 
     /** Removes the primary's tag. Does not wait for the commit. */
     public void cancel() {
-        if (!context.mustStop() && ofPrimary().isPresent()) {
-            context.propose(List.of(new MetadataChange.DeleteTag(primary(), PendingUndo.TAG)));
-        }
+        context.records().remove(primary(), PendingUndo.class);
     }
 
     private Optional<WritesIntent> intent() {

@@ -9,12 +9,13 @@ import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.LosslessEndChange.DropLosslessEnd;
 import io.quorate.consensus.statemachine.LosslessEndChange.RecordLosslessEnd;
 import io.quorate.consensus.statemachine.LosslessEndChange.RecordSuccessorsGtids;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.MetadataChange.BeginDowntime;
 import io.quorate.consensus.statemachine.MetadataChange.EndDowntime;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
 import io.quorate.consensus.statemachine.RegistrationChange.PutHostAttribute;
 import io.quorate.consensus.statemachine.Registrations;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
@@ -25,9 +26,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.PendingSemiSync;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
-import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerRecord;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.ObservedDeath;
 import io.quorate.model.health.SemiSyncCluster;
@@ -38,7 +40,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -151,18 +152,13 @@ public final class PromotionChanges {
         changes.add(new RenameCluster(recordedName, successor.toString(), aliasToStore(successor)));
         changes.add(new EndDowntime(successor));
         InstanceKey formerPrimary = request.failure().key();
-        Map<String, String> tags = services.log().state().metadata().tags().get(formerPrimary);
-        String pendingSemiSync = tags == null ? null : tags.get(SemiSyncSettings.PENDING_TAG);
-        if (pendingSemiSync != null) {
-            changes.add(new MetadataChange.PutTag(successor, SemiSyncSettings.PENDING_TAG, pendingSemiSync));
-            changes.add(new MetadataChange.DeleteTag(formerPrimary, SemiSyncSettings.PENDING_TAG));
-        }
-        if (tags != null && PendingUndo.inTags(tags).isPresent()) {
-            changes.add(new MetadataChange.DeleteTag(formerPrimary, PendingUndo.TAG));
-        }
-        if (tags != null && tags.containsKey(ReservedTags.REPLACED_SOURCE_TAG)) {
-            changes.add(new MetadataChange.DeleteTag(formerPrimary, ReservedTags.REPLACED_SOURCE_TAG));
-        }
+        ReplicatedState state = services.log().state();
+        ServerRecord former = state.recordOf(formerPrimary);
+        former.get(PendingSemiSync.class)
+                .ifPresent(pending -> changes.add(RecordChange.put(successor, state.recordOf(successor), pending)));
+        Stream.of(PendingSemiSync.class, PendingUndo.class, ReplacedSource.class)
+                .flatMap(type -> RecordChange.remove(formerPrimary, former, type).stream())
+                .forEach(changes::add);
         String domain = request.failure().clusterDomain();
         if (!domain.isEmpty()) {
             changes.add(new PutHostAttribute(
@@ -172,14 +168,6 @@ public final class PromotionChanges {
                     services.tasks().instant()));
         }
         return changes;
-    }
-
-    /** Leaves it to a background repair to disconnect the target of a takeover from the old primary. */
-    public List<Change> forAttachedTarget(InstanceKey target) {
-        return List.of(new MetadataChange.PutTag(
-                target,
-                ReservedTags.REPLACED_SOURCE_TAG,
-                request.failure().key().toString()));
     }
 
     /** Downtimes for the failed primary or for lost replicas, so that these servers cause no further recoveries. */

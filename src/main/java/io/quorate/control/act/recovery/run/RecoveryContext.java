@@ -262,6 +262,10 @@ public final class RecoveryContext implements AutoCloseable {
         return failedServerPing;
     }
 
+    public RecoveryRecords records() {
+        return new RecoveryRecords(this);
+    }
+
     public RecoveryProbes probes() {
         return new RecoveryProbes(this);
     }

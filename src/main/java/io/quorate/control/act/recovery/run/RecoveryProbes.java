@@ -97,27 +97,25 @@ public record RecoveryProbes(RecoveryContext context) {
     }
 
     /**
-     * Returns the topology with the current value of the primary's role tag, which lists the settings that the primary
-     * had before a restart. The topology from the diagnosis may predate that tag. If the tag is not committed yet, its
-     * value is derived from the server's last stored state.
+     * Returns the topology with the primary's current {@link PrimaryRole}, the settings that it had before a restart. The topology
+     * from the diagnosis may predate that entry. If the entry is not committed yet, it is derived from the server's last stored state.
      */
-    public Topology withCurrentRoleTag(Topology probedTopology, InstanceKey primary) {
+    public Topology withCurrentRole(Topology probedTopology, InstanceKey primary) {
         ReplicatedState state = context.services().log().state();
-        Optional<String> roleTag = Optional.ofNullable(state.metadata().tags().get(primary))
-                .map(tags -> tags.get(PrimaryRole.TAG))
+        Optional<PrimaryRole> role = state.recordOf(primary)
+                .get(PrimaryRole.class)
                 .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))
                         .flatMap(lastKnownState -> probedTopology
                                 .member(primary)
                                 .flatMap(member ->
-                                        PrimaryRole.interruptedByRestart(lastKnownState, member.observation())))
-                        .map(PrimaryRole::toTag));
+                                        PrimaryRole.interruptedByRestart(lastKnownState, member.observation()))));
         return Topology.of(
                 probedTopology.name(),
                 probedTopology.members().stream().map(Member::observation).toList(),
                 key -> {
                     Annotations annotations =
                             probedTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
-                    return key.equals(primary) ? annotations.withTag(PrimaryRole.TAG, roleTag) : annotations;
+                    return key.equals(primary) ? annotations.with(PrimaryRole.class, role) : annotations;
                 });
     }
 

@@ -6,10 +6,10 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.log.RecordWriter;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.FenceAttempts.Result;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -20,6 +20,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.Topology;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,8 +89,8 @@ public final class IsolationGuard {
         this.dataCenter = dataCenter;
         this.clusters = clusters;
         this.timeSinceLeaderContact = timeSinceLeaderContact;
-        this.uncommittedFences =
-                new UncommittedFences<>(file, text -> Optional.of(IsolationFence.parse(text)), IsolationFence::text);
+        this.uncommittedFences = new UncommittedFences<>(
+                file, text -> TagText.parse(IsolationFence.TAG, text).map(IsolationFence.class::cast), TagText::format);
         this.begunFences = new UncommittedFences<>(
                 file.resolveSibling(file.getFileName() + ".begun"), BegunFence::parse, BegunFence::text);
         this.interruptedFences = new ConcurrentHashMap<>(begunFences.all());
@@ -275,10 +276,11 @@ public final class IsolationGuard {
         if (fencesBeingCommitted.add(key)) {
             services.tasks().execute(() -> {
                 try {
-                    services.tasks()
-                            .await(services.log()
-                                    .propose(new MetadataChange.PutTag(key, IsolationFence.TAG, fence.text())));
-                    uncommittedFences.remove(key, fence);
+                    if (services.tasks()
+                            .await(new RecordWriter(services.log()).put(key, fence))
+                            .isDone()) {
+                        uncommittedFences.remove(key, fence);
+                    }
                 } catch (RuntimeException e) {
                     LOG.debug("Failed to commit the isolation fence of {}; retrying: {}", key, e.toString());
                 } finally {

@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.ServerSteps.FailurePolicy;
@@ -35,7 +36,7 @@ class PlanPreviewTest {
 
     @Test
     void showsTheAdvertisedHostNameOfTheSource() {
-        Annotations advertisedHostAnnotations = new Annotations(
+        Annotations advertisedHostAnnotations = TestTags.annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

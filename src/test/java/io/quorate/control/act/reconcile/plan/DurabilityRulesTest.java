@@ -4,6 +4,8 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures;
 import io.quorate.control.diagnose.policy.PoliciesFixtures;
@@ -89,17 +91,17 @@ class DurabilityRulesTest {
             """)
     void aCoPrimaryLosesItsRecordOnlyIfItsLatestProbeStillShowsASource(String latest, boolean isRemoved) {
         log.propose(new MetadataChange.PutTag(
-                DB1, Acknowledgers.TAG, Acknowledgers.of(List.of(key("db2")), 1).toTag()));
+                DB1, Acknowledgers.TAG, TagText.format(Acknowledgers.of(List.of(key("db2")), 1))));
 
         Optional<ServerRepair> repair = nextRepair(
                 parse("db1 co-primary=db2; + db2 ACK"),
                 Map.of(DB1, parse(latest).member(DB1).orElseThrow().observation()));
 
         assertThat(repair.filter(next -> next instanceof ServerRepair.AfterGracePeriod delayed
-                                && delayed.repair() instanceof ServerRepair.RemoveTag)
+                                && delayed.repair() instanceof ServerRepair.Commit(RemoveEntry _))
                         .isPresent())
                 .isEqualTo(isRemoved);
-        assertThat(repair.filter(ServerRepair.RemoveTag.class::isInstance)).isEmpty();
+        assertThat(repair.filter(ServerRepair.Commit.class::isInstance)).isEmpty();
     }
 
     @ParameterizedTest
@@ -136,8 +138,8 @@ class DurabilityRulesTest {
                 .forEach(number -> new PastRecoveries(log).addCompleted("old" + number, "new" + number));
         List<InstanceKey> acknowledgers =
                 List.of(recorded.split(" ")).stream().map(Topologies::key).toList();
-        log.propose(new MetadataChange.PutTag(
-                DB1, Acknowledgers.TAG, Acknowledgers.of(acknowledgers, 1).toTag()));
+        log.propose(
+                new MetadataChange.PutTag(DB1, Acknowledgers.TAG, TagText.format(Acknowledgers.of(acknowledgers, 1))));
 
         assertThat(isPutOff(parse(servers))).isEqualTo(waits);
     }

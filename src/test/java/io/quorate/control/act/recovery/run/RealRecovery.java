@@ -13,6 +13,7 @@ import io.quorate.adapters.mysql.jdbc.JdbcServerGateways;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.diagnose.policy.PoliciesFixtures;
 import io.quorate.control.observe.readmodel.FakeLog;
@@ -68,7 +69,7 @@ final class RealRecovery implements AutoCloseable {
                         Observation.unprobed(server.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
             }
         }
-        Annotations preferAnnotations = new Annotations(
+        Annotations preferAnnotations = TestTags.annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

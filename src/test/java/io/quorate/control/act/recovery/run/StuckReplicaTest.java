@@ -16,6 +16,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.FleetChange;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.run.FakeServer;
 import io.quorate.control.act.reconcile.Reconciler;
 import io.quorate.control.act.reconcile.Reconcilers;
@@ -26,9 +27,9 @@ import io.quorate.control.act.recovery.plan.converge.NextAction;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
@@ -333,22 +334,22 @@ class StuckReplicaTest {
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(result.errors()).anyMatch(error -> error.contains(SemiSyncSettings.PENDING_TAG));
+        assertThat(result.errors()).anyMatch(error -> error.contains(PendingSemiSync.TAG));
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
-        assertThat(incident.log.state().metadata().tags().get(key("db2"))).containsKey(SemiSyncSettings.PENDING_TAG);
+        assertThat(TestTags.of(incident.log.state()).get(key("db2"))).containsKey(PendingSemiSync.TAG);
     }
 
     @Test
     void theTagWithPendingSemiSyncSettingsMovesToTheNewPrimary() {
         incident = incident("db1 primary refused\n+ db2 io-error semi-sync-replica");
         String settings = "3600000ms/1/wait_no_replica/AFTER_SYNC";
-        incident.log.propose(new MetadataChange.PutTag(key("db1"), SemiSyncSettings.PENDING_TAG, settings));
+        incident.log.propose(new MetadataChange.PutTag(key("db1"), PendingSemiSync.TAG, settings));
 
         result(incident.recover());
 
-        assertThat(incident.log.state().metadata().tags())
+        assertThat(TestTags.of(incident.log.state()))
                 .containsOnlyKeys(key("db2"))
-                .containsValue(new TreeMap<>(Map.of(SemiSyncSettings.PENDING_TAG, settings)));
+                .containsValue(new TreeMap<>(Map.of(PendingSemiSync.TAG, settings)));
     }
 
     @Test

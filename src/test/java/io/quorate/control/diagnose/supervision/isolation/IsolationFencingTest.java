@@ -12,10 +12,11 @@ import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Values;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.run.FakeServer;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.reconcile.Reconcilers;
-import io.quorate.control.act.reconcile.plan.IsolationFence;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -26,6 +27,7 @@ import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.control.observe.readmodel.PastRecoveries;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import java.nio.file.Files;
@@ -141,7 +143,7 @@ class IsolationFencingTest {
 
         assertThat(primary().calls())
                 .containsSubsequence("setReadOnly true", "setSemiSyncSource true", "setReadOnly false");
-        assertThat(log.state().metadata().tags()).isEmpty();
+        assertThat(TestTags.of(log.state())).isEmpty();
     }
 
     @ParameterizedTest
@@ -185,13 +187,13 @@ class IsolationFencingTest {
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
         servers.forChanges(PRIMARY, TestClaims.CLAIM).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
-        new UncommittedFences<>(fencesFile(), text -> Optional.of(IsolationFence.parse(text)), IsolationFence::text)
+        new UncommittedFences<>(fencesFile(), text -> TestTags.parse(IsolationFence.class, text), TagText::format)
                 .put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         endPartitionAndRestartNode();
 
         assertThat(primary().isWritable()).isFalse();
-        assertThat(log.state().metadata().tags()).isEmpty();
+        assertThat(TestTags.of(log.state())).isEmpty();
     }
 
     @Test
@@ -223,7 +225,7 @@ class IsolationFencingTest {
         endPartitionAndRestartNode();
 
         assertThat(primary().isWritable()).isFalse();
-        assertThat(log.state().metadata().tags()).containsKey(PRIMARY);
+        assertThat(TestTags.of(log.state())).containsKey(PRIMARY);
     }
 
     private void promoteBySql() throws ServerException {

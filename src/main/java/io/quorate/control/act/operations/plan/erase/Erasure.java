@@ -7,11 +7,11 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
-import io.quorate.control.act.operations.plan.provision.CopySource;
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
+import io.quorate.model.copy.CopySource;
+import io.quorate.model.copy.ErasePermit;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.base.text.Plurals;
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
 import io.quorate.model.Instance;
+import io.quorate.model.copy.ErasePermit;
 import io.quorate.model.rewind.Reversal;
 import io.quorate.model.rewind.Reversal.TableEffect;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.operations.plan.provision.CopySource;
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.ServerGrant;
 import io.quorate.model.ThreadState;
+import io.quorate.model.copy.CopySource;
+import io.quorate.model.copy.ErasePermit;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.time.Duration;

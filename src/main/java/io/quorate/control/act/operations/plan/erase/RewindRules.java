@@ -3,11 +3,11 @@ package io.quorate.control.act.operations.plan.erase;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.move.RejoinChecks;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.model.Evidence;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
 import java.util.ArrayList;
@@ -47,7 +47,9 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
     private boolean mayRepeatUndo(Reversal reversal) {
         return erasure.earlierAttempt().isEmpty()
                 && !reversal.isUndone()
-                && PendingCopy.inTags(planned.member().annotations().tags())
+                && planned.member()
+                        .record()
+                        .get(PendingCopy.class)
                         .flatMap(record -> record.request().rewind())
                         .filter(earlier ->
                                 earlier.keylessBalance() != reversal.target().keylessBalance())
@@ -56,7 +58,9 @@ public record RewindRules(Erasure erasure, ErasureFacts planned) {
 
     /** Only an earlier attempt explains rows that have their earlier values. That attempt has found them with the later ones. */
     private boolean wasUndoSent(Reversal reversal) {
-        return PendingCopy.inTags(planned.member().annotations().tags())
+        return planned.member()
+                .record()
+                .get(PendingCopy.class)
                 .filter(record -> undoesTheSame(record, reversal))
                 .isPresent();
     }

@@ -1,9 +1,11 @@
 package io.quorate.control.act.operations.plan.erase;
 
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -47,13 +49,13 @@ public record UniqueTransactions(GtidSet gtids, boolean hasDiverged) {
     /** The server gets its tag only after replication has resumed. Until then, the source's tag or a probe shows the loss. */
     private static boolean hasTransactionsThatSourceLost(Instance source, ErasureFacts facts) {
         Member server = facts.member();
-        return ReplicationGap.fromTag(server.annotations())
+        return IncompleteData.recordedGap(server)
                         .filter(gap ->
                                 gap.kind() == ReplicationGap.Kind.DIVERGED || hasReusedGtidsOf(gap, facts.server()))
                         .isPresent()
                 || facts.context()
                         .member(source.key())
-                        .filter(LostTransactions::isTaggedWithReusedGtids)
+                        .filter(member -> member.record().has(ReusedGtids.class))
                         .isPresent()
                 || facts.holdsLostBinlogTail()
                 || ReceivedTransactions.of(server.observation())

@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.Step.Threads;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.RetainedGtids;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -28,9 +29,6 @@ import java.util.Optional;
  * @param isExportOptional whether to continue if the errant transactions cannot be exported
  */
 public record ForgetErrant(InstanceKey key, boolean isExportOptional) implements SingleServerOperation {
-
-    /** The server tag that holds the GTIDs to keep. It is set before the reset and removed after the restore. */
-    public static final String RETAINED_GTIDS_TAG = "gtid-kept";
 
     public ForgetErrant(InstanceKey key) {
         this(key, /* isExportOptional= */ false);
@@ -71,9 +69,10 @@ public record ForgetErrant(InstanceKey key, boolean isExportOptional) implements
         return isExecutedSetEmpty
                 ? planContext
                         .member(key)
-                        .map(member -> member.annotations().tags().getOrDefault(RETAINED_GTIDS_TAG, ""))
-                        .filter(text -> !text.isEmpty())
-                        .flatMap(OracleGtidSet::tryParse)
+                        .flatMap(member -> member.record().get(RetainedGtids.class))
+                        .map(RetainedGtids::gtids)
+                        .filter(gtids -> !gtids.isEmpty() && gtids instanceof OracleGtidSet)
+                        .map(OracleGtidSet.class::cast)
                 : Optional.empty();
     }
 

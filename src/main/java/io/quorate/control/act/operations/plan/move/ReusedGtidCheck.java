@@ -7,6 +7,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import java.util.Optional;
 
 /**
@@ -53,6 +54,6 @@ final class ReusedGtidCheck {
                                 + successor.key() + " never had: " + reusedGtids.toLine(),
                         "keep it read-only and save the new transactions from its binary log. Then "
                                 + RejoinChecks.rebuildAdvice(rejoiningServer, successor)
-                                + ". If you restore a backup, remove its tag " + LostTransactions.REUSED_TAG));
+                                + ". If you restore a backup, remove its tag " + ReusedGtids.TAG));
     }
 }

@@ -20,6 +20,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.copy.CopyOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.PendingCopy;
 import java.util.Optional;
 
 /** Keeps a server from rejoining while an interrupted rewind has left it without GTIDs. It would apply every transaction again. */
@@ -21,7 +22,8 @@ public final class InterruptedResetCheck {
                 .rejoiningServer()
                 .flatMap(topology::member)
                 .filter(Member::isLastCheckValid)
-                .flatMap(server -> PendingCopy.inTags(server.annotations().tags())
+                .flatMap(server -> server.record()
+                        .get(PendingCopy.class)
                         .filter(record -> record.isRewind() && lacksRetainedGtids(server, record))
                         .map(record -> refusal(server, record)));
     }

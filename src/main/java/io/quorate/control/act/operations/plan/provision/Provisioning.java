@@ -7,6 +7,7 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.CopyOptions;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan.provision;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.CopyOptions;
 
 /** Replaces the data of a broken replica or a former primary, and makes the server replicate again. */
 public record Rebuild(InstanceKey server, InstanceKey below, CopyOptions options) implements Provisioning {

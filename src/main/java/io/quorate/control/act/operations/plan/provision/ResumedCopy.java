@@ -7,6 +7,8 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.PendingCopy;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.plan.provision;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.CopyOptions;
 import java.util.Optional;
 
 /**

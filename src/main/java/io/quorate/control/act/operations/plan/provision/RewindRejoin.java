@@ -17,6 +17,8 @@ import io.quorate.control.act.operations.plan.move.RejoinChecks;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.copy.ErasePermit;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.rewind.RewindTarget;

@@ -7,7 +7,7 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
 import java.util.List;
@@ -32,7 +32,7 @@ record Reopening(InstanceKey key) implements Adjustment {
 
     private Optional<String> findObjection(Instance primary, PlanContext planContext) {
         Member member = planContext.member(key).orElseThrow();
-        if (!member.annotations().tags().containsKey(ReservedTags.WAS_WRITABLE_TAG)) {
+        if (!member.record().has(WritableBeforeRestart.class)) {
             return Optional.of(
                     key + " was not set read-only by a restart; RecoverNonWriteableMaster enables its recovery");
         }

@@ -12,11 +12,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
-import io.quorate.model.claims.Claim;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -61,7 +62,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     private Optional<Refusal> findRefusal(Instance instance, PlanContext planContext) {
         if (planContext
                 .member(key)
-                .filter(member -> member.annotations().tags().containsKey(Claim.COPY_TAG))
+                .filter(member -> member.record().has(PendingCopy.class))
                 .isPresent()) {
             return refusal(key + " is no primary: a copy to it has not finished");
         }
@@ -120,7 +121,7 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     private boolean mayBeFencedInIsolation(PlanContext planContext) {
         return planContext
                 .member(key)
-                .filter(primary -> primary.annotations().tags().containsKey(ReservedTags.ISOLATION_FENCE)
+                .filter(primary -> primary.record().has(IsolationFence.class)
                         || (!isSemiSyncRestoredFirst
                                 && Acknowledgers.of(primary)
                                         .filter(Acknowledgers::isGuaranteed)
@@ -133,9 +134,8 @@ public record WritabilityAdjustment(InstanceKey key, boolean isSemiSyncRestoredF
     private boolean hasTransactionsOfEarlierPrimaries(Instance primary, PlanContext planContext) {
         return planContext
                 .member(key)
-                .map(member -> member.annotations().tags().get(ReservedTags.WAS_WRITABLE_TAG))
-                .flatMap(GtidSet::tryParse)
-                .filter(before -> !before.isEmpty())
+                .flatMap(member -> member.record().get(WritableBeforeRestart.class))
+                .flatMap(WritableBeforeRestart::gtids)
                 .flatMap(before ->
                         primary.gtid().executed().map(executed -> UnreplicatedTransactions.of(before, executed)))
                 .filter(GtidSet::isEmpty)

@@ -20,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
@@ -162,7 +163,7 @@ public final class PrimaryWrites {
                 return refused(primary + " has restarted");
             }
             Member member = planContext.member(primary).orElseThrow();
-            boolean hasReusedGtidsSince = LostTransactions.isTaggedWithReusedGtids(member)
+            boolean hasReusedGtidsSince = member.record().has(ReusedGtids.class)
                     && intent.attempts().stream()
                             .limit(1)
                             .anyMatch(first -> Restarts.mayHaveStartedAfter(member.observation(), first.startedAt()));
@@ -177,8 +178,8 @@ public final class PrimaryWrites {
                 .value()
                 .filter(server ->
                         !server.isReplica() && server.gtid().binlogStart().isPresent())
-                .filter(server -> !LostTransactions.isTaggedWithReusedGtids(
-                        planContext.member(primary).orElseThrow()))
+                .filter(server ->
+                        !planContext.member(primary).orElseThrow().record().has(ReusedGtids.class))
                 .filter(server -> server.gtid()
                         .executed()
                         .filter(executed -> LostTransactions.missingAtStart(server, executed)

@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.base.text.Plurals;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
@@ -16,6 +15,7 @@ import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Instant;
@@ -167,7 +167,7 @@ public final class AcknowledgerQuorum {
         if (!replica.isLastCheckValid()) {
             return Optional.of("is unreachable");
         }
-        if (replica.annotations().tags().containsKey(PendingCopy.TAG)) {
+        if (replica.record().has(PendingCopy.class)) {
             return Optional.of("is being rebuilt");
         }
         // An interrupted failover changes a replica's source only after the replica has applied its relay logs.

@@ -6,9 +6,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.ClusterIntent;
@@ -74,8 +74,8 @@ record ReplacedServerCheck(
     /** Until a takeover's target has lost its source, the old primary looks like a co-primary. The target needs no promotion. */
     private Optional<Check> checkRealCoPrimary() {
         return topology.replicasOf(failure.key()).stream()
-                .filter(target -> kind == RecoveryKind.CO_PRIMARY
-                        && target.annotations().tags().containsKey(ReservedTags.REPLACED_SOURCE_TAG))
+                .filter(target ->
+                        kind == RecoveryKind.CO_PRIMARY && target.record().has(ReplacedSource.class))
                 .findFirst()
                 .map(target -> Check.fail(
                         Gate.REPLACED,
@@ -90,7 +90,7 @@ record ReplacedServerCheck(
             return Optional.empty();
         }
         long firstUndecidedId = failedMember()
-                .flatMap(primary -> PendingUndo.inTags(primary.annotations().tags()))
+                .flatMap(primary -> primary.record().get(PendingUndo.class))
                 .map(PendingUndo::recoveryId)
                 .orElse(Long.MAX_VALUE);
         return gateState.recoveries().stream()

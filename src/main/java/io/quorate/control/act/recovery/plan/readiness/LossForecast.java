@@ -2,10 +2,10 @@ package io.quorate.control.act.recovery.plan.readiness;
 
 import io.quorate.control.act.recovery.plan.failover.RestartedReplicas;
 import io.quorate.model.ApplierSettings;
-import io.quorate.model.DataErrors;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
@@ -149,7 +149,7 @@ record LossForecast(MaxLoss maxLoss, String sentence) {
                 .forEach(changes::add);
         successor
                 .flatMap(server -> topology.member(server.key()))
-                .filter(server -> server.annotations().tags().containsKey(DataErrors.TAG))
+                .filter(server -> server.record().has(DataError.class))
                 .ifPresent(server -> changes.add("rows that " + server.key() + " may lack after its data error"));
         return changes;
     }

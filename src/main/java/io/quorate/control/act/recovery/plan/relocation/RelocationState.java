@@ -9,8 +9,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ReservedTags;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.time.Instant;
@@ -167,7 +167,7 @@ public record RelocationState(
         return channelOf(replica)
                         .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
                         .isPresent()
-                || annotations(replica).tags().containsKey(ReservedTags.FORCED_RECONNECT_TAG);
+                || annotations(replica).record().has(ReconnectIntent.class);
     }
 
     private static boolean isStoppedUnintentionally(ReplicationChannel currentChannel, boolean wasMeantToReceive) {

@@ -75,7 +75,7 @@ public final class SettingsAdjustment implements Procedure {
 
     @Override
     public ProcedureResult run() {
-        Topology probedTopology = context.probes().withCurrentRoleTag(probe(), primary);
+        Topology probedTopology = context.probes().withCurrentRole(probe(), primary);
         return plan(probedTopology)
                 .fold(
                         ready -> apply(ready.plan(), probedTopology),

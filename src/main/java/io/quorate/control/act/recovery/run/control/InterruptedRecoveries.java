@@ -4,7 +4,7 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange.PutEntry;
 import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
@@ -201,20 +201,17 @@ public final class InterruptedRecoveries {
                 && !TakeoverEvidence.wasPrimaryReadOnly(recovery.failure())) {
             RecoveryRecord first =
                     log.state().recoveries().attemptsUpTo(recovery).get(0);
-            var _ = log.propose(new MetadataChange.PutTag(
+            var _ = log.propose(new PutEntry(
                     recovery.failure().key(),
-                    PendingUndo.TAG,
-                    new PendingUndo(first.id(), first.startedAt(), /* needsSemiSync= */ false).toTag()));
+                    Optional.empty(),
+                    new PendingUndo(first.id(), first.startedAt(), /* needsSemiSync= */ false)));
         }
         proposeEnd(recovery, steps, change, now);
     }
 
     /** An earlier tag stays, so that its time limit does not begin again. */
     private boolean hasPendingUndo(RecoveryRecord takeover) {
-        return Optional.ofNullable(
-                        log.state().metadata().tags().get(takeover.failure().key()))
-                .flatMap(PendingUndo::inTags)
-                .isPresent();
+        return log.state().recordOf(takeover.failure().key()).has(PendingUndo.class);
     }
 
     private void runOrSkipHooks(RecoveryRecord recovery, Instant now) {

@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.recovery.plan.Freeze;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.FencingSteps;
@@ -12,11 +13,11 @@ import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
-import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ThreadState;
@@ -120,13 +121,13 @@ final class FailoverState {
                 stoppedReplicas.add(key);
             }
         });
-        var tags = context.services().log().state().metadata().tags();
+        ReplicatedState state = context.services().log().state();
         for (Member replica : request.topology().members()) {
-            Map<String, String> replicaTags = tags.get(replica.key());
+
             boolean isApplying = replica.channel()
                     .filter(channel -> channel.sqlThread().isRunning())
                     .isPresent();
-            if (isApplying && replicaTags != null && replicaTags.containsKey(ForcedReconnect.TAG)) {
+            if (isApplying && state.recordOf(replica.key()).has(ReconnectIntent.class)) {
                 stoppedReplicas.add(replica.key());
             }
         }

@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -12,6 +11,7 @@ import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.recovery.plan.ReplicaPosition;
 import io.quorate.control.act.recovery.run.RecoveryContext;
+import io.quorate.control.act.recovery.run.RecoveryRecords;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RelaxedSyncing;
@@ -38,7 +38,8 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
 
     /** Returns false if another candidate must be chosen. Also ends a relaxation that an interrupted attempt has begun. */
     boolean run(FailedPrimary oldPrimary) throws FailoverAborted {
-        RelaxedSyncing record = storedRecord().orElse(null);
+        RelaxedSyncing record =
+                context.records().of(key()).get(RelaxedSyncing.class).orElse(null);
         if (record != null) {
             return restore(record);
         }
@@ -48,7 +49,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
             return true;
         }
         record = new RelaxedSyncing(original, context.tasks().instant());
-        commit(new MetadataChange.PutTag(key(), RelaxedSyncing.TAG, record.toTag()));
+        commit(Optional.of(record));
         PlanReport report = context.run(setSyncing(CommitSyncing.RELAXED));
         FailoverAborted.throwIfInterrupted(report.guardRejection());
         if (report.ranToCompletion()) {
@@ -58,7 +59,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
         } else if (report.failures().stream()
                 .flatMap(steps -> steps.failure().stream())
                 .noneMatch(step -> step.outcome().isEffectUnknown())) {
-            commit(new MetadataChange.DeleteTag(key(), RelaxedSyncing.TAG));
+            commit(Optional.empty());
             return true;
         }
         return restore(record);
@@ -66,13 +67,6 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
 
     private InstanceKey key() {
         return candidate.key();
-    }
-
-    private Optional<RelaxedSyncing> storedRecord() {
-        return Optional.ofNullable(
-                        context.services().log().state().metadata().tags().get(key()))
-                .map(tags -> tags.get(RelaxedSyncing.TAG))
-                .flatMap(RelaxedSyncing::parse);
     }
 
     /** Empty unless the candidate's syncs are worth saving. */
@@ -176,7 +170,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
             state.measurement = state.measurement.withFailure(key(), reason);
             return false;
         }
-        commit(new MetadataChange.DeleteTag(key(), RelaxedSyncing.TAG));
+        commit(Optional.empty());
         return true;
     }
 
@@ -186,14 +180,13 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
                 ServerSteps.of(key(), ServerSteps.FailurePolicy.ABORT, new SettingStep.SetSyncing(key(), syncing))));
     }
 
-    private void commit(MetadataChange change) throws FailoverAborted {
+    /** @param record empty to remove the entry */
+    private void commit(Optional<RelaxedSyncing> record) throws FailoverAborted {
         FailoverAborted.throwIfInterrupted(context.guard().rejectionReason());
+        RecoveryRecords records = context.records();
         FailoverAborted.throwIfInterrupted(context.tasks()
-                .await(context.services()
-                        .log()
-                        .propose(change)
-                        .handle((outcome, error) -> Optional.ofNullable(error)
-                                .map(cause ->
-                                        "failed to record the syncing of " + key() + ": " + cause.getMessage()))));
+                .await(record.map(entry -> records.put(key(), entry))
+                        .orElseGet(() -> records.remove(key(), RelaxedSyncing.class)))
+                .objection());
     }
 }

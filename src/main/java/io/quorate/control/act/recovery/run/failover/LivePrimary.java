@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run.failover;
 
 import io.quorate.base.concurrent.Tasks;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
@@ -22,6 +21,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.PendingUndo;
+import io.quorate.model.RecordEntry.IntactRestart;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ServerIdentity;
@@ -162,11 +162,10 @@ final class LivePrimary {
         PrimaryFailure failure = state.failure;
         Member primary = failure.topology().member(failure.failed()).orElseThrow();
         failure.finalWrites()
-                .filter(writes -> hasConfirmedReadOnly && !LostTransactions.isTaggedAsIntact(primary))
+                .filter(writes -> hasConfirmedReadOnly && !LostTransactions.hasIntactRestart(primary))
                 .flatMap(writes -> writes.startAfterIntactRestart(
                         primary, failure.topology().serversBelow(primary.key())))
-                .ifPresent(start -> context.propose(
-                        List.of(new MetadataChange.PutTag(primary.key(), LostTransactions.INTACT_TAG, start.id()))));
+                .ifPresent(start -> context.records().put(primary.key(), new IntactRestart(start.id())));
     }
 
     /** For a resumed promotion: the first attempt may have failed to stop the writes, or the primary may have restarted. */

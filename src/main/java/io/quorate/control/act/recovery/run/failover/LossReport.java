@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.control.act.recovery.plan.CommitRisk;
 import io.quorate.control.act.recovery.plan.Measurement;
@@ -104,7 +103,10 @@ final class LossReport {
     /** Adds what an interrupted recovery has stored. A resumed promotion can no longer compare the servers. */
     private void addInherited() {
         RecoveryHistory history = context.services().log().state().recoveries();
-        stored().filter(loss -> history.recovery(context.request().uid()).stream()
+        context.records()
+                .of(successor)
+                .get(LostCommits.class)
+                .filter(loss -> history.recovery(context.request().uid()).stream()
                         .flatMap(recovery -> history.attemptsUpTo(recovery).stream())
                         .anyMatch(attempt -> attempt.uid().equals(loss.recoveryUid())))
                 .ifPresent(loss -> risks.add(new CommitRisk(
@@ -140,25 +142,13 @@ final class LossReport {
                 .map(CommitRisk::certainty)
                 .max(Comparator.naturalOrder())
                 .map(certainty -> new LostCommits(certainty, context.request().uid()));
-        if (loss.isEmpty() || loss.equals(stored())) {
+        if (loss.isEmpty() || loss.equals(context.records().of(successor).get(LostCommits.class))) {
             return Optional.empty();
         }
-        if (context.mustStop()) {
-            return Optional.of("this node may no longer record the loss of commits");
-        }
         return context.tasks()
-                .await(context.services()
-                        .log()
-                        .propose(new MetadataChange.PutTag(
-                                successor, LostCommits.TAG, loss.get().toTag()))
-                        .handle((outcome, error) -> Optional.ofNullable(error)
-                                .map(cause -> "failed to record the loss of commits: " + cause.getMessage())));
-    }
-
-    private Optional<LostCommits> stored() {
-        return Optional.ofNullable(
-                        context.services().log().state().metadata().tags().get(successor))
-                .flatMap(LostCommits::inTags);
+                .await(context.records().put(successor, loss.get()))
+                .objection()
+                .map(reason -> "the loss of commits is not recorded: " + reason);
     }
 
     /**

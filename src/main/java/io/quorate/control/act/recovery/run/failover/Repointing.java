@@ -21,13 +21,13 @@ import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.ReplicaMoves;
-import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PendingRestart;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.PendingRestart;
+import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
@@ -223,7 +223,7 @@ final class Repointing {
             boolean willReturn = failure.topology()
                     .member(key)
                     .filter(replica -> ReplicaMoves.isHung(replica)
-                            || (PendingRestart.isSetOn(replica) && !replica.isLastCheckValid()))
+                            || (replica.record().has(PendingRestart.class) && !replica.isLastCheckValid()))
                     .isPresent();
             if (willReturn || measurement.failures().containsKey(key) || isInForcedReconnect(key)) {
                 pendingRetries.put(key, reason);
@@ -285,10 +285,7 @@ final class Repointing {
 
     /** Such a replica has answered since the diagnosis, and Quorate may have stopped its I/O thread. */
     private boolean isInForcedReconnect(InstanceKey replica) {
-        Map<String, String> tags =
-                context.services().log().state().metadata().tags().get(replica);
-        return tags != null
-                && tags.containsKey(ForcedReconnect.TAG)
+        return context.records().of(replica).has(ReconnectIntent.class)
                 && !measurement.positions().containsKey(replica);
     }
 

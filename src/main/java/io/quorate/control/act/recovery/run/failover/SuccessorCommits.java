@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.Measurement;
@@ -13,6 +12,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.AwaitedEvidence;
 import io.quorate.model.SemiSync;
@@ -73,13 +73,10 @@ final class SuccessorCommits {
                 || !(isResumed() || isSemiSyncOff())) {
             return;
         }
-        context.propose(List.of(new MetadataChange.PutTag(
-                successor,
-                SemiSyncSettings.PENDING_TAG,
-                SemiSyncSettings.of(oldSemiSync.get()).toTag())));
+        context.records().put(successor, new PendingSemiSync(SemiSyncSettings.of(oldSemiSync.get())));
         if (!isResumed()) {
             String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
-                    + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;
+                    + " replicas; semi-sync is then enabled, unless you remove its tag " + PendingSemiSync.TAG;
             progress.addError(warning);
             context.record(warning);
         }

@@ -18,6 +18,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -94,7 +95,8 @@ final class TakeoverConvergence {
             context.intent().settle(List.of(target));
         }
         if (!converge(target::equals).isComplete()) {
-            context.propose(changes.forAttachedTarget(target));
+            context.records()
+                    .put(target, new ReplacedSource(context.request().failure().key()));
         }
     }
 

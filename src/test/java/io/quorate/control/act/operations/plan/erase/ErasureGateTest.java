@@ -10,16 +10,18 @@ import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
-import io.quorate.control.act.operations.plan.provision.CopyOptions;
-import io.quorate.control.act.operations.plan.provision.CopySource;
-import io.quorate.control.act.operations.plan.provision.ErasePermit;
-import io.quorate.control.act.operations.plan.provision.PendingCopy;
 import io.quorate.control.act.operations.plan.provision.Rebuild;
 import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.control.act.operations.plan.server.PurgeLogs;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topologies;
+import io.quorate.model.copy.CopyOptions;
+import io.quorate.model.copy.CopySource;
+import io.quorate.model.copy.ErasePermit;
+import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Baseline;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.time.Duration;
 import java.util.List;
@@ -236,8 +238,15 @@ class ErasureGateTest {
                 permit,
                 permit.map(given -> new CopySource(1, CLUSTER, Topologies.NOW.minus(Duration.ofMinutes(5)))),
                 "");
-        PendingCopy copy =
-                new PendingCopy(request, key("db2"), 1, CLUSTER + ":1-903", "", PendingCopy.Phase.HOOKS, 0, "");
+        PendingCopy copy = new PendingCopy(
+                request,
+                key("db2"),
+                1,
+                Baseline.of(GtidSet.parse(CLUSTER + ":1-903")),
+                "",
+                PendingCopy.Phase.HOOKS,
+                0,
+                "");
         return new Erasure(new RepeatCopy(SERVER, key("db1"), copy), new CloneStep.RunCopyHooks(SERVER, key("db2")));
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.ServerVersion;
 import io.quorate.model.Topologies;
+import io.quorate.model.copy.CopyOptions;
 import org.junit.jupiter.api.Test;
 
 /** Tests rejoining by cloning. */

@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.move.Rejoin;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.CopyOptions;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

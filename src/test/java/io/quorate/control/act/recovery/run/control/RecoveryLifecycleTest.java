@@ -149,11 +149,11 @@ class RecoveryLifecycleTest {
     void publishesTheSuccessorAndDowntimesTheFailedPrimary() {
         incident.recover();
         assertThat(incident.log.changeTypes())
-                .filteredOn(kind -> kind.endsWith("Tag"))
-                .as("a tag temporarily stores the original replica_net_timeout of each repointed replica")
-                .containsExactlyInAnyOrder("PutTag", "DeleteTag", "PutTag", "DeleteTag");
+                .filteredOn(kind -> kind.endsWith("Entry"))
+                .as("an entry temporarily stores the original replica_net_timeout of each repointed replica")
+                .containsExactlyInAnyOrder("PutEntry", "RemoveEntry", "PutEntry", "RemoveEntry");
         assertThat(incident.log.changeTypes())
-                .filteredOn(kind -> !kind.endsWith("Tag"))
+                .filteredOn(kind -> !kind.endsWith("Entry"))
                 .containsExactly(
                         "RegisterDetection",
                         "RegisterRecovery",

@@ -167,7 +167,7 @@ class TakeoverTest {
         assertThat(fixture.log.state().metadata().downtimes()).isEmpty();
         assertThat(fixture.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
         assertThat(fixture.log.changeTypes())
-                .startsWith("PutTag", "DeleteTag", "RegisterRecovery", "RecordIntent")
+                .startsWith("PutEntry", "RemoveEntry", "RegisterRecovery", "RecordIntent")
                 .endsWith("MarkHooksPending", "ResolveRecovery", "CompleteHooks");
     }
 

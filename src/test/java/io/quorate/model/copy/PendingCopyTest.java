@@ -1,10 +1,13 @@
-package io.quorate.control.act.operations.plan.provision;
+package io.quorate.model.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.control.act.operations.plan.provision.PendingCopy.Phase;
+import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.PendingCopy.Baseline;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.rewind.RewindTarget;
 import java.time.Instant;
@@ -34,7 +37,7 @@ class PendingCopyTest {
                     ""),
             DONOR,
             2,
-            "",
+            Baseline.afterClone(""),
             "",
             Phase.CLONING,
             40,
@@ -42,8 +45,8 @@ class PendingCopyTest {
 
     @Test
     void keepsItsStoredForm() {
-        assertThat(COPY.toTag()).isEqualTo(STORED);
-        assertThat(PendingCopy.parse(STORED)).contains(COPY);
+        assertThat(TagText.format(COPY)).isEqualTo(STORED);
+        assertThat(TestTags.parse(PendingCopy.class, STORED)).contains(COPY);
     }
 
     @Test
@@ -51,7 +54,7 @@ class PendingCopyTest {
         String stored =
                 STORED + ";hadChannel:true;channel:a%3Bb;option.DELAY:3600;filter.REPLICATE_WILD_DO_TABLE:app%25.%25";
 
-        PendingCopy copy = PendingCopy.parse(stored).orElseThrow();
+        PendingCopy copy = TestTags.parse(PendingCopy.class, stored).orElseThrow();
 
         assertThat(copy.request().ownChannel())
                 .contains(new ChannelSetup(
@@ -59,8 +62,8 @@ class PendingCopyTest {
                         new TreeMap<>(Map.of("DELAY", "3600")),
                         new TreeMap<>(Map.of("REPLICATE_WILD_DO_TABLE", "app%.%")),
                         List.of()));
-        assertThat(copy.toTag()).isEqualTo(stored);
-        assertThat(PendingCopy.parse(STORED + ";hadChannel:true")
+        assertThat(TagText.format(copy)).isEqualTo(stored);
+        assertThat(TestTags.parse(PendingCopy.class, STORED + ";hadChannel:true")
                         .flatMap(other -> other.request().ownChannel())
                         .map(ChannelSetup::name))
                 .contains("");
@@ -81,30 +84,30 @@ class PendingCopyTest {
                         "user:alice"),
                 DONOR,
                 2,
-                "",
+                Baseline.afterClone(""),
                 "",
                 Phase.CLONING,
                 40,
                 "");
 
-        assertThat(copy.toTag())
+        assertThat(TagText.format(copy))
                 .isEqualTo(
                         STORED
                                 + ";serverId:7;gtids:0-1-5,0-7-6;sourceId:1;sourceStarted:2026-01-02T03:04:05Z;principal:user:alice");
-        assertThat(PendingCopy.parse(copy.toTag())).contains(copy);
+        assertThat(TestTags.parse(PendingCopy.class, TagText.format(copy))).contains(copy);
     }
 
     @Test
     void aHooksOutputCannotAddAConfirmation() {
         PendingCopy failed = COPY.withError(Phase.FAILED, "100%3B;erase:true;discardErrant:true\n" + "x".repeat(900));
 
-        assertThat(PendingCopy.parse(failed.toTag())).contains(failed);
+        assertThat(TestTags.parse(PendingCopy.class, TagText.format(failed))).contains(failed);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"phase:cloning", "donor:db2:3306", "started:2026-01-02T03:04:05Z", "bandwidth:50"})
     void anIncompleteRecordIsNotARecord(String field) {
-        assertThat(PendingCopy.parse(STORED.replace(field, ""))).isEmpty();
+        assertThat(TestTags.parse(PendingCopy.class, STORED.replace(field, ""))).isEmpty();
     }
 
     @Test
@@ -113,10 +116,10 @@ class PendingCopyTest {
                 "phase:resetting;percent:100;donor:db2:3306;below:db2:3306;started:2026-01-01T00:00:00Z;id:a;attempt:1;"
                         + "baseline:0-2-7,0-1-90;erase:true;bandwidth:0;serverId:1;gtids:0-2-7,0-1-93;resetFile:5";
 
-        PendingCopy record = PendingCopy.parse(tag).orElseThrow();
+        PendingCopy record = TestTags.parse(PendingCopy.class, tag).orElseThrow();
 
         assertThat(record.phase()).isEqualTo(PendingCopy.Phase.RESETTING);
         assertThat(record.request().rewind()).contains(new RewindTarget(GtidSet.parse("0-2-7,0-1-90"), 5));
-        assertThat(record.toTag()).isEqualTo(tag);
+        assertThat(TagText.format(record)).isEqualTo(tag);
     }
 }

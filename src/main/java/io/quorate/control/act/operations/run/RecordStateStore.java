@@ -1,16 +1,16 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
-import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.ReservedTags;
+import io.quorate.model.RecordEntry.DataError;
+import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecordEntry.RetainedGtids;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -20,47 +20,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the state that plan steps need to keep. GTID sets to restore are stored in server tags, which are replicated
- * and visible to operators and to the planner. Equivalent binlog coordinates are kept only in this node's memory.
+ * Stores the state that plan steps need to keep. GTID sets to restore are stored in the servers' records, which
+ * operators and the planner can see. Equivalent binlog coordinates are kept only in this node's memory.
  *
  * @param topology the servers as probed before the operation
  */
-record TagStateStore(OperationServices services, Topology topology) implements StepStateStore {
+record RecordStateStore(OperationServices services, Topology topology) implements StepStateStore {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TagStateStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RecordStateStore.class);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
         LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, retainedGtids.toLine());
-        return commit(new MetadataChange.PutTag(key, ForgetErrant.RETAINED_GTIDS_TAG, retainedGtids.toLine()));
+        return commit(records().put(key, new RetainedGtids(retainedGtids)));
     }
 
     @Override
     public void markGtidsRestored(InstanceKey key) {
-        commit(new MetadataChange.DeleteTag(key, ForgetErrant.RETAINED_GTIDS_TAG))
+        commit(records().remove(key, RetainedGtids.class))
                 .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, reason));
     }
 
     @Override
     public Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
-        return DataErrors.serversToTag(replica, topology).stream()
-                .map(key -> commit(new MetadataChange.PutTag(key, DataErrors.TAG, String.valueOf(errorNumber))))
+        return DataErrors.serversToMark(replica, topology).stream()
+                .map(key -> commit(records().put(key, new DataError(errorNumber))))
                 .flatMap(Optional::stream)
                 .findFirst()
-                .map(reason -> "nothing was skipped, because the tag " + DataErrors.TAG + " was not stored: " + reason);
+                .map(reason -> "nothing was skipped, because the tag " + DataError.TAG + " was not stored: " + reason);
     }
 
     @Override
     public Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
-        return commit(new MetadataChange.PutTag(
-                replica, ReservedTags.FORCED_RECONNECT_TAG, source + " " + netTimeoutSeconds));
+        return commit(records()
+                .put(replica, new ReconnectIntent(source, netTimeoutSeconds, /* wasSqlThreadStopped= */ false)));
     }
 
     /** If this fails, the reconciler removes the tag. */
     @Override
     public void markReconnected(InstanceKey replica) {
-        commit(new MetadataChange.DeleteTag(replica, ReservedTags.FORCED_RECONNECT_TAG))
+        commit(records().remove(replica, ReconnectIntent.class))
                 .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", replica, reason));
     }
 
@@ -85,9 +85,12 @@ record TagStateStore(OperationServices services, Topology topology) implements S
                 .map(i -> new ServerCoordinates(server, i.serverUuid(), position));
     }
 
+    private RecordWriter records() {
+        return new RecordWriter(services.log());
+    }
+
     /** Blocks, because the step must not continue before the commit. Returns the reason for a failure. */
-    private Optional<String> commit(Change change) {
-        CompletionStage<Outcome> proposal = services.log().propose(change);
+    private Optional<String> commit(CompletionStage<Outcome> proposal) {
         try {
             Optional<Outcome> outcome = services.tasks().await(proposal, COMMIT_TIMEOUT);
             return outcome.isEmpty()

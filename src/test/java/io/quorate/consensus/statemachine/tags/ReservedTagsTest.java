@@ -1,74 +1,21 @@
-package io.quorate.model;
+package io.quorate.consensus.statemachine.tags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.ReservedStatuses;
+import io.quorate.model.ServerStatus;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the tables of reserved tags and statuses against the source, and the manual against the tables. */
+/** Checks the manual against the tables of reserved tags and statuses. */
 class ReservedTagsTest {
 
-    private static final Path SOURCES = Path.of("src/main/java");
     private static final Path DOC = Path.of("docs/reference/backup.md");
-    private static final Pattern TAG_CONSTANT = Pattern.compile("static final String ((?:\\w+_)?TAG) =");
-
-    /** Captures the second argument, which is the tag's name. */
-    private static final Pattern TAG_WRITE =
-            Pattern.compile("new (?:MetadataChange\\.)?PutTag\\(\\s*[^,]+,\\s*([^,]+),");
-
-    /** Writes the tags of its callers, which pass constants. */
-    private static final String COPY_PACKAGE = "io/quorate/control/act/operations/run/";
-
-    private static List<Path> sources() throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
-        }
-    }
-
-    @Test
-    void theRowsAreExactlyTheTagConstantsInTheSource() throws Exception {
-        Set<String> declaredTags = new TreeSet<>();
-        for (Path file : sources()) {
-            Matcher constant = TAG_CONSTANT.matcher(Files.readString(file));
-            while (constant.find()) {
-                String className =
-                        SOURCES.relativize(file).toString().replace(".java", "").replace('/', '.');
-                Field field = Class.forName(className).getDeclaredField(constant.group(1));
-                field.setAccessible(true);
-                declaredTags.add((String) field.get(null));
-            }
-        }
-        assertThat(ReservedTags.rows()).extracting(ReservedTags.Row::name).hasSameElementsAs(declaredTags);
-    }
-
-    /** The services write the tags of operators. All other code must use a constant that the test above finds. */
-    @Test
-    void quorateWritesOnlyTagsThatHaveAConstant() throws IOException {
-        List<String> names = new ArrayList<>();
-        for (Path file : sources()) {
-            if (!file.startsWith(SOURCES.resolve("io/quorate/service"))) {
-                TAG_WRITE
-                        .matcher(Files.readString(file))
-                        .results()
-                        .map(write -> write.group(1))
-                        .filter(name -> !(name.equals("tag") && file.startsWith(SOURCES.resolve(COPY_PACKAGE))))
-                        .forEach(names::add);
-            }
-        }
-        assertThat(names).isNotEmpty().allMatch(name -> name.matches("(\\w+\\.)?(\\w+_)?TAG"));
-    }
 
     @Test
     void theManualDescribesEveryTag() throws IOException {

@@ -1,10 +1,10 @@
-package io.quorate.control.act.operations.plan.provision;
+package io.quorate.model.copy;
 
 import io.quorate.model.InstanceKey;
 import java.util.Optional;
 
 /**
- * The choices for a {@link Provisioning}.
+ * The choices for a copy or a rewind.
  *
  * @param mayErase whether the server may hold data, which is then deleted
  * @param isExportOptional whether to continue if the server's errant transactions cannot be exported
@@ -62,7 +62,7 @@ public record CopyOptions(
     }
 
     /** A suffix for the operation's description, from which the plan ID and the audit record are derived. */
-    String describe() {
+    public String describe() {
         return donor.map(key -> ", copying " + key).orElse("")
                 + (mayErase ? ", erasing ALL ITS DATA" : "")
                 + (isExportOptional ? ", even if its errant transactions cannot be exported" : "")

@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.plan.provision;
+package io.quorate.model.copy;
 
 import io.quorate.model.Instance;
 import io.quorate.model.gtid.GtidSet;
