@@ -27,8 +27,10 @@ public final class BinlogPurge {
         Deadline deadline = tasks.deadline(FILE_IN_USE_TIMEOUT);
         while (true) {
             logs.purgeTo(step.file());
-            String oldest =
-                    logs.list().stream().map(BinaryLogFile::name).findFirst().orElse(step.file());
+            String oldest = logs.list().stream()
+                    .map(BinaryLogFile::name)
+                    .findFirst()
+                    .orElseThrow(() -> new StepFailure("it lists no binary log after the purge"));
             if (oldest.equals(step.file())) {
                 return;
             }

@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.Optional;
 
@@ -16,19 +15,19 @@ final class MariaDbSlavePos {
     static void setFromCoordinates(
             ServerWriter connection, ServerConnections connections, BinlogStep.SetSlavePosFromCoordinates step)
             throws ServerException, StepFailure {
-        Optional<BinlogCoordinates> appliedCoordinates = connection
+        BinlogCoordinates appliedCoordinates = connection
                 .readStatus()
                 .channel(step.channel())
-                .map(ReplicationChannel::executedCoordinates)
-                .filter(coordinates -> !coordinates.isEmpty());
+                .orElseThrow(() -> new StepFailure("it no longer has a source"))
+                .executedCoordinates();
         if (appliedCoordinates.isEmpty()) {
             // The channel has never had coordinates, so the existing gtid_slave_pos is the only known position.
             return;
         }
         Optional<MariaDbGtidSet> position =
-                connections.to(step.source()).history().positionAt(appliedCoordinates.get());
+                connections.to(step.source()).history().positionAt(appliedCoordinates);
         if (position.isEmpty()) {
-            throw new StepFailure(step.source() + " has no binary log event at " + appliedCoordinates.get()
+            throw new StepFailure(step.source() + " has no binary log event at " + appliedCoordinates
                     + ", so the GTID position is unknown; let the replica apply its relay logs, then retry");
         }
         connection.history().setReplicaPosition(position.get());

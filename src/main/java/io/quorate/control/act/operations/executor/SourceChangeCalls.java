@@ -96,7 +96,7 @@ record SourceChangeCalls(ServerWriter connection, StepResults results, StepState
     private Verdict hasAppliedNothing(ReturnToSource step, Optional<ReplicationChannel> current) {
         Optional<BinlogCoordinates> start = results.startCoordinatesOf(step.key());
         if (current.isEmpty() || start.isEmpty()) {
-            return Verdict.allowed();
+            return Verdict.unknown("another session has changed its channel, so it is not moved back");
         }
         ReplicationChannel channel = current.get();
         return start.get().equals(channel.executedCoordinates())

@@ -198,13 +198,13 @@ final class LiveLogQueries implements LogQueries {
         return search(key, connections -> {
             Checked<Replica> replica = Replica.of(connections.to(key).probe());
             Checked<Replica> otherReplica = Replica.of(connections.to(other).probe());
-            Optional<String> problem = replica.refusal()
+            Optional<Refusal> refusal = replica.refusal()
                     .or(otherReplica::refusal)
-                    .map(refusal -> refusal.message())
+                    .map(found -> Refusal.of(RefusalCode.WRONG_STATE, found.message()))
                     .or(() -> checkSameSource(
                             replica.value().orElseThrow(), otherReplica.value().orElseThrow()));
-            if (problem.isPresent()) {
-                return Checked.refused(RefusalCode.WRONG_STATE, problem.get());
+            if (refusal.isPresent()) {
+                return Checked.refused(refusal.get());
             }
             RelayLogs replicaLogs = relayLogs(replica.value().orElseThrow(), connections);
             RelayLogs otherLogs = relayLogs(otherReplica.value().orElseThrow(), connections);
@@ -212,11 +212,14 @@ final class LiveLogQueries implements LogQueries {
         });
     }
 
-    private static Optional<String> checkSameSource(Replica replica, Replica otherReplica) {
+    private static Optional<Refusal> checkSameSource(Replica replica, Replica otherReplica) {
         return replica.source().equals(otherReplica.source())
                 ? Optional.empty()
-                : Optional.of(replica.key() + " replicates from " + replica.source() + " but " + otherReplica.key()
-                        + " replicates from " + otherReplica.source() + ", so their relay logs have nothing in common");
+                : Optional.of(Refusal.of(
+                        RefusalCode.WRONG_STATE,
+                        replica.key() + " replicates from " + replica.source() + " but " + otherReplica.key()
+                                + " replicates from " + otherReplica.source()
+                                + ", so their relay logs have nothing in common"));
     }
 
     @Override

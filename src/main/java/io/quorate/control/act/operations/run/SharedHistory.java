@@ -20,7 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /** Looks for proof that two servers have executed the same transaction. Blocks. */
@@ -108,17 +108,33 @@ record SharedHistory(ServerConnections connections) {
         void sendTo(Predicate<RawEvent> reader) throws ServerException;
     }
 
-    /** A replica keeps the time of each statement, but not that of the commit, which the GTID event carries. */
     private static Map<MariaDbGtid, Instant> search(EventSource events, MariaDbGtid wanted) throws ServerException {
-        Map<MariaDbGtid, Instant> times = new LinkedHashMap<>();
-        AtomicReference<Optional<MariaDbGtid>> begun = new AtomicReference<>(Optional.empty());
-        events.sendTo(event -> {
-            begun.getAndSet(event.mariaDbGtid()).ifPresent(gtid -> times.put(gtid, event.timestamp()));
+        StartTimes reader = new StartTimes(wanted);
+        events.sendTo(reader);
+        return reader.times.containsKey(wanted) ? reader.times : new HashMap<>();
+    }
+
+    /**
+     * Reads up to the wanted transaction, and keeps the last {@link #MAX_COMPARED} start times. A start time is that of the event
+     * after the GTID event. A replica keeps the time of each statement, but not that of the commit, which the GTID event carries.
+     */
+    private static final class StartTimes implements Predicate<RawEvent> {
+        private final MariaDbGtid wanted;
+        private final SequencedMap<MariaDbGtid, Instant> times = new LinkedHashMap<>();
+        private Optional<MariaDbGtid> gtidOfPreviousEvent = Optional.empty();
+
+        StartTimes(MariaDbGtid wanted) {
+            this.wanted = wanted;
+        }
+
+        @Override
+        public boolean test(RawEvent event) {
+            gtidOfPreviousEvent.ifPresent(gtid -> times.put(gtid, event.timestamp()));
+            gtidOfPreviousEvent = event.mariaDbGtid();
             if (times.size() > MAX_COMPARED) {
-                times.remove(times.keySet().iterator().next());
+                times.pollFirstEntry();
             }
             return !times.containsKey(wanted);
-        });
-        return times.containsKey(wanted) ? times : new HashMap<>();
+        }
     }
 }

@@ -48,7 +48,7 @@ class DryRunTest {
     private static final String UUID = "00000000-0000-0000-0000-000000000007";
     private static final GtidSet ERRANT = GtidSet.parse(UUID + ":1");
 
-    /** These steps change a server with hooks or on another server, only record something, or depend on its sessions. */
+    /** These steps change a server with hooks or on another server, only record something, depend on its sessions, or only roll back. */
     private static final Set<Class<?>> WITHOUT_STATEMENTS = Set.of(
             CloneStep.RunCopyHooks.class,
             CloneStep.PrepareCloneDonor.class,
@@ -61,9 +61,10 @@ class DryRunTest {
             Step.AwaitRelayLogsApplied.class,
             Step.AwaitReplicating.class,
             Step.AwaitSourceCatchUp.class,
-            Correlate.class);
+            Correlate.class,
+            ReturnToSource.class);
 
-    private record Case(String server, Step step, String statements) {}
+    record Case(String server, Step step, String statements) {}
 
     private static List<String> dryRun(String version, Step step) {
         return dryRunOn("version=" + version, step);
@@ -107,10 +108,6 @@ class DryRunTest {
                         mysql,
                         Step.ChangeSource.at(SERVER, "", SOURCE, end),
                         "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db0', SOURCE_PORT = 3306, SOURCE_AUTO_POSITION = 0, SOURCE_LOG_FILE = '<file: the end of db0:3306s binary log>', SOURCE_LOG_POS = <position> FOR CHANNEL ''"),
-                new Case(
-                        mysql,
-                        new ReturnToSource(SERVER, "", new InstanceKey("db9", 3306), end),
-                        "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db9', SOURCE_PORT = 3306, SOURCE_AUTO_POSITION = 0, SOURCE_LOG_FILE = '<file: the end of db0:3306s binary log>', SOURCE_LOG_POS = <position> FOR CHANNEL ''"),
                 new Case(mysql, new Step.CopyAccount(SERVER, "new", SOURCE, ""), """
                         CHANGE REPLICATION SOURCE TO SOURCE_HOST = '_', SOURCE_SSL = '<SSL and other connection options copied from db0:3306>' FOR CHANNEL 'new'
                         CHANGE REPLICATION SOURCE TO SOURCE_USER = '<account of db0:3306>', SOURCE_PASSWORD = '<hidden>' FOR CHANNEL 'new'

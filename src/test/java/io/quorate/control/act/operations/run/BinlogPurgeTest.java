@@ -65,10 +65,18 @@ class BinlogPurgeTest {
         assertThat(logs.files).containsExactly("bin.000003");
     }
 
+    @Test
+    void anEmptyListOfFilesIsNoProofOfThePurge() throws ServerException {
+        logs.hidesFilesAfterPurge = true;
+
+        assertThat(purge("bin.000002", OptionalInt.empty())).isPresent();
+    }
+
     private static final class FakeLogs implements EmptyBinaryLogs {
 
         private List<String> files = List.of("bin.000001", "bin.000002", "bin.000003");
         private Optional<String> fileInUse = Optional.empty();
+        private boolean hidesFilesAfterPurge;
         private int attemptsWhileInUse = Integer.MAX_VALUE;
 
         @Override
@@ -79,7 +87,9 @@ class BinlogPurgeTest {
         @Override
         public void purgeTo(String file) {
             String oldestRemainingFile = attemptsWhileInUse-- > 0 ? fileInUse.orElse(file) : file;
-            files = new ArrayList<>(files.subList(files.indexOf(oldestRemainingFile), files.size()));
+            files = hidesFilesAfterPurge
+                    ? List.of()
+                    : new ArrayList<>(files.subList(files.indexOf(oldestRemainingFile), files.size()));
         }
 
         @Override

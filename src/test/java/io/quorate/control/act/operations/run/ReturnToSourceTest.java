@@ -8,6 +8,7 @@ import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ReturnToSource;
@@ -71,6 +72,28 @@ class ReturnToSourceTest {
                 .contains("not moved back");
     }
 
+    @Test
+    void replicaIsNotMovedBackFromASourceThatThePlanHasNotGivenIt() {
+        Step back = new ReturnToSource(REPLICA, "", NEW_SOURCE, new Position.Fixed(START_COORDINATES));
+
+        assertThat(run(ServerSteps.of(
+                                REPLICA,
+                                FailurePolicy.ABORT,
+                                new Step.StopReplication(REPLICA, "", Step.Threads.BOTH),
+                                back))
+                        .isSuccessful())
+                .isFalse();
+        assertThat(replica.source()).contains(OLD_SOURCE);
+    }
+
+    @Test
+    void aChannelThatHasVanishedGivesNoGtidPosition() {
+        Step position = new BinlogStep.SetSlavePosFromCoordinates(REPLICA, "removed", OLD_SOURCE);
+
+        assertThat(run(ServerSteps.of(REPLICA, FailurePolicy.ABORT, position)).isSuccessful())
+                .isFalse();
+    }
+
     private ServerStepsReport move() {
         Step stop = new Step.StopReplication(REPLICA, "", Step.Threads.BOTH);
         Step start = new Step.StartReplication(REPLICA, "", Step.Threads.BOTH);
@@ -87,6 +110,10 @@ class ReturnToSourceTest {
                         stop,
                         new ReturnToSource(REPLICA, "", OLD_SOURCE, new Position.ExecutedBy(REPLICA, "")),
                         start));
+        return run(serverSteps);
+    }
+
+    private ServerStepsReport run(ServerSteps serverSteps) {
         return new PlanExecutor(
                         new ServerWriters(
                                 servers, new ThreadTasks(blockingExecutor, InstantSource.system()), TestClaims.CLAIM),

@@ -2,10 +2,12 @@ package io.quorate.control.act.operations.plan.erase;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
+import io.quorate.control.act.operations.plan.move.RelayLogLossCheck;
 import io.quorate.control.act.operations.plan.provision.DonorRules;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import java.util.Optional;
 
@@ -32,6 +34,16 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
         if (isReceiving && !mayHoldLostTransactions) {
             return Optional.empty();
         }
+        String remedy = "save them with mysqlbinlog, then repeat the command with --discard-errant";
+        if (channel.retrievedGtids().isEmpty()
+                && RelayLogLossCheck.hasUnappliedEvents(channel)
+                && (mayHoldLostTransactions || !channel.source().equals(source.key()))) {
+            return Optional.of(new Refusal(
+                    RefusalCode.ERRANT_TRANSACTIONS,
+                    "the relay logs of " + server.key()
+                            + " hold unapplied events whose GTIDs are unknown, and relay logs cannot be exported",
+                    remedy));
+        }
         return channel.retrievedGtids()
                 .flatMap(received -> server.gtid().executed().map(received::subtract))
                 .flatMap(unapplied -> mayHoldLostTransactions
@@ -43,52 +55,49 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
                         "the relay logs of " + server.key() + " hold transactions that " + source.key()
                                 + (mayHoldLostTransactions ? " may have lost" : " lacks")
                                 + ", and relay logs cannot be exported: " + missing.toLine(),
-                        "save them with mysqlbinlog, then repeat the command with --discard-errant"));
+                        remedy));
     }
 
     /** The export covers the first reading. More transactions become unique if the source loses them in a restart. */
     Optional<Refusal> checkExported() {
-        if (erasure.copy().isEmpty()) {
-            return UniqueTransactions.of(facts)
-                    .filter(_ -> erasure.needsExport())
-                    .flatMap(this::obstacleToExport)
-                    .map(obstacle -> exportRefusal(erasure, obstacle));
-        }
         if (erasure.needsEmptyServer()) {
             return Optional.empty();
         }
         UniqueTransactions covered = UniqueTransactions.of(planned).orElse(null);
         UniqueTransactions unique = UniqueTransactions.of(facts).orElse(null);
         if (covered == null || unique == null) {
-            return Optional.of(exportRefusal(erasure, "the executed GTID sets are unknown"))
-                    .filter(refusal -> erasure.needsExport());
+            return requireExport(Verdict.unknown("the executed GTID sets are unknown"));
         }
-        if (!covered.includes(unique)) {
+        if (erasure.copy().isPresent() && !covered.includes(unique)) {
             return Optional.of(new Refusal(
                     RefusalCode.ERRANT_TRANSACTIONS,
                     erasure.server() + " now has " + unique.describe() + ", which the request did not cover",
                     "check its source, then repeat the command"));
         }
-        return obstacleToExport(unique)
-                .filter(obstacle -> erasure.needsExport())
-                .map(obstacle -> exportRefusal(erasure, obstacle));
+        return requireExport(canExport(unique));
     }
 
-    private Optional<String> obstacleToExport(UniqueTransactions unique) {
+    private Optional<Refusal> requireExport(Verdict canExport) {
+        return canExport.objection().filter(_ -> erasure.needsExport()).map(reason -> exportRefusal(erasure, reason));
+    }
+
+    private Verdict canExport(UniqueTransactions unique) {
         if (unique.isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         if (!facts.canExport()) {
-            return Optional.of("the leader cannot write in ErrantTransactionsDirectory");
+            return Verdict.refused("the leader cannot write in ErrantTransactionsDirectory");
         }
         if (unique.hasDiverged() && erasure.needsProofOfFailure()) {
-            return Optional.of("GTIDs have been reused, so an operator must check that the binary logs are complete");
+            return Verdict.unknown(
+                    "GTIDs have been reused, so an operator must check that the binary logs are complete");
         }
         return unique.hasDiverged()
                         && facts.server().isReplica()
                         && !facts.server().binaryLog().canBeIntermediateSource()
-                ? Optional.of("GTIDs have been reused, and it does not write replicated transactions to a binary log")
-                : Optional.empty();
+                ? Verdict.refused(
+                        "GTIDs have been reused, and it does not write replicated transactions to a binary log")
+                : Verdict.allowed();
     }
 
     public static Refusal exportRefusal(Erasure erasure, String reason) {
@@ -102,15 +111,19 @@ public record DataLossRules(Erasure erasure, ErasureFacts planned, ErasureFacts 
     /** The planner chose the donor by the same rules, but an export can take long. */
     Optional<Refusal> checkDonor() {
         return erasure.donor()
-                .flatMap(donor -> objectionTo(donor)
+                .flatMap(donor -> mayCopy(donor)
+                        .objection()
                         .map(objection -> new Refusal(
                                 RefusalCode.NO_SUITABLE_SERVER,
                                 donor + " can no longer be the donor: " + objection,
                                 "repeat the command")));
     }
 
-    private Optional<String> objectionTo(InstanceKey key) {
+    private Verdict mayCopy(InstanceKey key) {
         DonorRules rules = new DonorRules(facts.server(), facts.source().orElseThrow(), facts.context());
-        return facts.context().member(key).map(rules::objection).orElse(Optional.of("it is no longer in the cluster"));
+        return facts.context()
+                .member(key)
+                .map(rules::mayCopy)
+                .orElse(Verdict.unknown("it is no longer in the cluster"));
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.PurgedGtidCheck;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.control.act.operations.plan.SingleServerOperation;
@@ -49,6 +50,7 @@ public record EnableGtid(InstanceKey key) implements SingleServerOperation {
                 .check(replica -> planContext
                         .requireReachable(replica.source())
                         .check(source -> checkGtidSupported(replica, source))
+                        .check(source -> PurgedGtidCheck.checkKnown(replica.instance(), source))
                         .check(source -> checkNotPurged(replica, source))
                         .check(source -> checkNoGap(replica, source, planContext))
                         .refusal())

@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.Step.Threads;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +44,13 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Sin
     }
 
     private Optional<Refusal> checkNothingExecuted(Instance instance) {
-        String executed = instance.gtid().executed().map(set -> set.toLine()).orElse("");
+
         if (!instance.gtid().supportsOracleGtid()) {
             return Optional.of(Refusal.of(RefusalCode.NO_GTID, key + " does not use MySQL GTIDs"));
+        }
+        String executed = instance.gtid().executed().map(GtidSet::toLine).orElse(null);
+        if (executed == null) {
+            return Optional.of(Refusal.of(RefusalCode.NO_GTID, "the executed GTID set of " + key + " is unknown"));
         }
         return executed.isEmpty()
                 ? Optional.empty()

@@ -64,12 +64,18 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                 .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
                 .check(probedReplica -> checkSourceIsDeadPrimary(probedReplica, planContext))
                 .check(probedReplica -> checkNoSiblingAhead(probedReplica, planContext))
+                .check(probedReplica ->
+                        RelayLogLossCheck.check(planContext.topology(), probedReplica, probedReplica.source()))
                 .plan(probedReplica -> buildPlan(probedReplica, planContext));
     }
 
     private static Optional<Refusal> checkSourceIsDeadPrimary(Replica probedReplica, PlanContext planContext) {
         Optional<Member> source = planContext.member(probedReplica.source());
-        if (source.map(Member::isLastCheckValid).orElse(false)) {
+        // Only the replica's connection shows the state of a source that Quorate has never probed.
+        boolean isAlive = source.flatMap(Member::instance).isPresent()
+                ? source.get().isLastCheckValid()
+                : probedReplica.channel().ioThread().isRunning();
+        if (isAlive) {
             return Optional.of(new Refusal(
                             RefusalCode.WRONG_STATE,
                             probedReplica.source() + " is reachable and is still the primary",
@@ -94,6 +100,12 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                     "use recover, which tries the other methods"));
         }
         for (Member sibling : planContext.replicasOf(probedReplica.source())) {
+            if (sibling.isLastCheckValid() && mayBeAheadWithoutGtids(sibling, probedReplica)) {
+                return Optional.of(new Refusal(
+                        RefusalCode.NO_GTID,
+                        sibling.key() + " has read further than " + replica + ", and its GTID set is unknown",
+                        "use recover, which tries the other methods"));
+            }
             Optional<GtidSet> siblingExecuted = sibling.instance()
                     .filter(i -> !i.key().equals(replica) && sibling.isLastCheckValid())
                     .flatMap(i -> i.gtid().executed())
@@ -111,6 +123,16 @@ public record MakePrimary(InstanceKey replica) implements Operation {
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean mayBeAheadWithoutGtids(Member sibling, Replica probedReplica) {
+        return sibling.instance()
+                .filter(server -> server.gtid().executed().isEmpty())
+                .flatMap(Instance::channel)
+                .filter(channel -> channel.readCoordinates()
+                                .compareTo(probedReplica.channel().executedCoordinates())
+                        > 0)
+                .isPresent();
     }
 
     private PlanningResult buildPlan(Replica probedReplica, PlanContext planContext) {

@@ -104,16 +104,21 @@ final class MoveChecks {
 
     /** Refuses if the source has purged transactions that the replica has not executed. */
     static Optional<Refusal> checkNotPurged(Replica replica, Instance source) {
-        return replica.instance()
-                .gtid()
-                .executed()
-                .flatMap(executed -> PurgedGtidCheck.check(
-                        replica.key(), executed, source.key(), source.gtid().purged()))
-                .map(reason -> new Refusal(
-                                RefusalCode.PURGED,
-                                reason,
-                                "choose a source that still has them, or restore " + replica.key() + " from a backup")
-                        .because(Cause.PURGED_GTIDS.of(source.key(), replica.key())));
+        return PurgedGtidCheck.checkKnown(replica.instance(), source)
+                .or(() -> replica.instance()
+                        .gtid()
+                        .executed()
+                        .flatMap(executed -> PurgedGtidCheck.check(
+                                replica.key(),
+                                executed,
+                                source.key(),
+                                source.gtid().purged()))
+                        .map(reason -> new Refusal(
+                                        RefusalCode.PURGED,
+                                        reason,
+                                        "choose a source that still has them, or restore " + replica.key()
+                                                + " from a backup")
+                                .because(Cause.PURGED_GTIDS.of(source.key(), replica.key()))));
     }
 
     /** Refuses if the replica uses GTIDs. Called only when the new source is known to have no compatible GTIDs. */

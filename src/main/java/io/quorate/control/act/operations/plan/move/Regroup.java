@@ -11,10 +11,10 @@ import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.Prediction;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.operations.plan.Replica;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.util.List;
@@ -107,29 +107,33 @@ public record Regroup(InstanceKey source) implements Operation {
                         refusal -> refusal);
     }
 
-    /** Refuses a replica with transactions that the chosen replica can no longer get from the dead source. */
+    /**
+     * Refuses a replica with transactions that the chosen replica can no longer get from the dead source. A move by Pseudo-GTID
+     * needs no GTID sets, because it compares the two logs.
+     */
     private Optional<Refusal> checkNotAhead(Member replica, Instance chosen, PlanContext planContext) {
         boolean isSourceAlive =
                 planContext.member(source).map(Member::isLastCheckValid).orElse(false);
         if (isSourceAlive) {
             return Optional.empty();
         }
-        Optional<GtidSet> replicaReceived = receivedGtids(replica.instance());
-        Optional<GtidSet> chosenReceived = receivedGtids(Optional.of(chosen));
-        return replicaReceived
-                .flatMap(replicaSet -> chosenReceived
-                        .filter(chosenSet -> !chosenSet.contains(replicaSet))
-                        .map(chosenSet -> replicaSet.subtract(chosenSet)))
-                .map(extraGtids -> Refusal.of(
-                        RefusalCode.WRONG_STATE,
-                        "it has " + Plurals.of(extraGtids.count(), "transaction") + " that " + chosen.key()
-                                + " cannot get: " + extraGtids.toLine()));
-    }
-
-    private static Optional<GtidSet> receivedGtids(Optional<Instance> instance) {
-        Optional<GtidSet> executed = instance.flatMap(i -> i.gtid().executed());
-        Optional<GtidSet> retrieved = instance.flatMap(i -> Replica.of(i).value())
-                .flatMap(r -> r.channel().retrievedGtids());
-        return executed.map(executedSet -> retrieved.map(executedSet::union).orElse(executedSet));
+        GtidSet replicaReceived =
+                replica.instance().flatMap(RelayLogLossCheck::receivedGtids).orElse(null);
+        GtidSet chosenReceived = RelayLogLossCheck.receivedGtids(chosen).orElse(null);
+        if (replicaReceived == null || chosenReceived == null) {
+            return replica.channel()
+                    .filter(ReplicationChannel::usesGtid)
+                    .map(_ -> Refusal.of(
+                            RefusalCode.NO_GTID,
+                            "it may have transactions that " + chosen.key() + " cannot get: a GTID set is unknown"));
+        }
+        if (chosenReceived.contains(replicaReceived)) {
+            return Optional.empty();
+        }
+        GtidSet extraGtids = replicaReceived.subtract(chosenReceived);
+        return Optional.of(Refusal.of(
+                RefusalCode.WRONG_STATE,
+                "it has " + Plurals.of(extraGtids.count(), "transaction") + " that " + chosen.key() + " cannot get: "
+                        + extraGtids.toLine()));
     }
 }

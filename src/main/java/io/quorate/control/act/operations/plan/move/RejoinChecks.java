@@ -98,12 +98,26 @@ public final class RejoinChecks {
      * Changing the source would discard the relay logs, which may be the only copy.
      */
     static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
-        return pair.rejoiningServer()
+        String remedy = "save them with mysqlbinlog, then discard the relay logs with RESET REPLICA";
+        ReplicationChannel channel = pair.rejoiningServer()
                 .channel()
-                .filter(channel -> !channel.configuredDelay().isZero()
-                        || channel.sqlError().isPresent()
-                        || (!channel.sqlThread().isRunning() && !channel.isSqlThreadUpToDate()))
-                .flatMap(ReplicationChannel::retrievedGtids)
+                .filter(found -> !found.configuredDelay().isZero()
+                        || found.sqlError().isPresent()
+                        || (!found.sqlThread().isRunning() && !found.isSqlThreadUpToDate()))
+                .orElse(null);
+        if (channel == null) {
+            return Optional.empty();
+        }
+        if (channel.retrievedGtids().isEmpty()
+                && RelayLogLossCheck.hasUnappliedEvents(channel)
+                && !channel.source().equals(pair.successor().key())) {
+            return Optional.of(new Refusal(
+                    RefusalCode.ERRANT_TRANSACTIONS,
+                    "the relay logs of " + pair.rejoiningServer().key()
+                            + " hold unapplied events whose GTIDs are unknown",
+                    remedy));
+        }
+        return channel.retrievedGtids()
                 .flatMap(received -> pair.successor()
                         .gtid()
                         .executed()
@@ -113,7 +127,7 @@ public final class RejoinChecks {
                         RefusalCode.ERRANT_TRANSACTIONS,
                         "the relay logs of " + pair.rejoiningServer().key() + " hold transactions that "
                                 + pair.successor().key() + " lacks: " + missing.toLine(),
-                        "save them with mysqlbinlog, then discard the relay logs with RESET REPLICA"));
+                        remedy));
     }
 
     static Optional<Refusal> checkNoGap(RejoinServers pair) {

@@ -73,8 +73,17 @@ public final class RelayLogLossCheck {
     private static Optional<Refusal> check(Topology topology, Replica replica, InstanceKey newSource, String action) {
         Optional<GtidSet> executed = replica.instance().gtid().executed();
         Optional<GtidSet> retrieved = replica.channel().retrievedGtids();
-        if (executed.isEmpty() || retrieved.isEmpty() || !hasNoReachableUpstream(topology, replica.key())) {
+        if (!mayHoldLastCopy(topology, replica)) {
             return Optional.empty();
+        }
+        if (executed.isEmpty() || retrieved.isEmpty()) {
+            return replica.channel().usesGtid() && hasUnappliedEvents(replica.channel())
+                    ? Optional.of(new Refusal(
+                            RefusalCode.ERRANT_TRANSACTIONS,
+                            action + replica.key()
+                                    + " would delete its relay logs, which hold unapplied events whose GTIDs are unknown",
+                            remedy(replica)))
+                    : Optional.empty();
         }
         GtidSet gtidsOnlyInRelayLogs = retrieved.get().subtract(executed.get());
         for (Member other : topology.members()) {
@@ -104,20 +113,25 @@ public final class RelayLogLossCheck {
         return canApply ? "let its SQL thread apply them first, or " + saveAdvice : saveAdvice;
     }
 
-    /**
-     * Whether the replica has a known source and all its ancestors are unreachable. Only then can a transaction be
-     * lost: a reachable ancestor has everything that the replica received, even if its last probe does not show that
-     * yet.
-     */
-    private static boolean hasNoReachableUpstream(Topology topology, InstanceKey replica) {
-        return topology.sourceOf(replica).flatMap(Member::instance).isPresent()
-                && topology.members().stream()
-                        .filter(member ->
-                                member.isLastCheckValid() && !member.key().equals(replica))
-                        .noneMatch(member -> topology.isAncestor(member.key(), replica));
+    /** Judges by coordinates, for a channel that does not report the GTIDs that it has received. */
+    public static boolean hasUnappliedEvents(ReplicationChannel channel) {
+        return !channel.readCoordinates().isEmpty() && !channel.isSqlThreadUpToDate();
     }
 
-    private static Optional<GtidSet> receivedGtids(Instance server) {
+    /**
+     * A reachable ancestor has everything that the replica received, even if its last probe does not show that yet. Only the
+     * replica's own connection shows that an unmonitored source is reachable.
+     */
+    private static boolean mayHoldLastCopy(Topology topology, Replica replica) {
+        if (topology.sourceOf(replica.key()).flatMap(Member::instance).isEmpty()) {
+            return !replica.channel().ioThread().isRunning() && hasUnappliedEvents(replica.channel());
+        }
+        return topology.members().stream()
+                .filter(member -> member.isLastCheckValid() && !member.key().equals(replica.key()))
+                .noneMatch(member -> topology.isAncestor(member.key(), replica.key()));
+    }
+
+    static Optional<GtidSet> receivedGtids(Instance server) {
         Optional<GtidSet> retrieved = server.channel().flatMap(ReplicationChannel::retrievedGtids);
         return server.gtid()
                 .executed()

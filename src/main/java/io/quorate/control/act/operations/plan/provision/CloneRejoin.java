@@ -20,6 +20,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.Verdict;
 import io.quorate.model.copy.CopyOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,36 +37,36 @@ record CloneRejoin(Rejoin rejoin) {
     private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /** A physical backup can be restored only to the same release series. */
-    private static Optional<String> seriesMismatch(ServerVersion recipient, ServerVersion donor) {
+    private static Verdict canRestore(ServerVersion recipient, ServerVersion donor) {
         return recipient.series().equals(donor.series())
-                ? Optional.empty()
-                : Optional.of(recipient + " cannot use a backup of " + donor + ", which is another release series");
+                ? Verdict.allowed()
+                : Verdict.refused(recipient + " cannot use a backup of " + donor + ", which is another release series");
     }
 
     /**
-     * Returns why the versions do not allow a clone; empty if they do. Up to MySQL 8.0.36, donor and recipient must
+     * Up to MySQL 8.0.36, donor and recipient must
      * have the same version. Later versions need only the same release series.
      */
-    static Optional<String> versionMismatch(ServerVersion recipient, ServerVersion donor) {
+    static Verdict canClone(ServerVersion recipient, ServerVersion donor) {
         if (!recipient.isAtLeast(8, 0, 17)) {
-            return Optional.of("cloning needs MySQL 8.0.17 or later, and the server runs " + recipient);
+            return Verdict.refused("cloning needs MySQL 8.0.17 or later, and the server runs " + recipient);
         }
         boolean isSameSeries = recipient.series().equals(donor.series());
         boolean isSameVersion = isSameSeries && recipient.patch() == donor.patch();
         boolean allowsPatchDifference = recipient.isAtLeast(8, 0, 37) && donor.isAtLeast(8, 0, 37);
         return isSameVersion || (isSameSeries && allowsPatchDifference)
-                ? Optional.empty()
-                : Optional.of(
+                ? Verdict.allowed()
+                : Verdict.refused(
                         recipient + " cannot clone " + donor
                                 + ": MySQL 8.0.36 and older need identical versions, and newer versions need the same release series");
     }
 
     /** Source: MySQL manual, "Cloning Remote Data". */
-    private static Optional<String> unsupportedAddress(InstanceKey donor) {
+    private static Verdict canAddress(InstanceKey donor) {
         return donor.host().contains(":")
-                ? Optional.of(
+                ? Verdict.refused(
                         "CLONE INSTANCE accepts no IPv6 address; give the server a host name, and discover it by that name")
-                : Optional.empty();
+                : Verdict.allowed();
     }
 
     /** Hooks copy the data if the server has no clone plugin. */
@@ -79,9 +80,8 @@ record CloneRejoin(Rejoin rejoin) {
                     return new DonorChoice(
                                     new DonorRules(pair.rejoiningServer(), pair.successor(), planContext),
                                     other -> usesHooks
-                                            ? seriesMismatch(version, other.version())
-                                            : versionMismatch(version, other.version())
-                                                    .or(() -> unsupportedAddress(other.key())))
+                                            ? canRestore(version, other.version())
+                                            : canClone(version, other.version()).and(() -> canAddress(other.key())))
                             .choose(options.donor())
                             .check(donor -> checkReplicationAccountKnown(pair, planContext))
                             .plan(donor -> buildPlan(pair, donor, usesHooks, planContext));

@@ -7,6 +7,7 @@ import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.ServerVerdict;
 import io.quorate.model.health.Use;
 import java.util.Comparator;
@@ -19,9 +20,9 @@ import java.util.stream.Stream;
  * Chooses the server whose data is copied. A replica of the recipient's future source is preferred to that source,
  * because a replica serves no writes.
  *
- * @param methodObstacle returns why the clone plugin or the copy hooks cannot copy this server
+ * @param suitsMethod whether the clone plugin or the copy hooks can copy this server
  */
-record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> methodObstacle) {
+record DonorChoice(DonorRules rules, Function<Instance, Verdict> suitsMethod) {
 
     /** @param requested the operator's choice, which must pass the same checks but need not be in service, nor be allowed to become the primary */
     Checked<Instance> choose(Optional<InstanceKey> requested) {
@@ -32,13 +33,13 @@ record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> method
         Optional<Member> donor = Stream.concat(replicas(), sourceMember())
                 .filter(member -> member.key().equals(requested))
                 .findFirst();
-        Optional<String> objection = donor.isPresent()
-                ? objection(donor.get())
-                : Optional.of("it must be " + rules.source().key() + " or another of that server's replicas");
-        return objection.isPresent()
+        Verdict verdict = donor.map(this::mayCopy)
+                .orElseGet(() -> Verdict.refused(
+                        "it must be " + rules.source().key() + " or another of that server's replicas"));
+        return verdict instanceof Verdict.Objection objection
                 ? Checked.refused(new Refusal(
                         RefusalCode.NO_SUITABLE_SERVER,
-                        requested + " cannot be the donor: " + objection.get(),
+                        requested + " cannot be the donor: " + objection.reason(),
                         "name another donor, or let Quorate choose"))
                 : Checked.of(donor.flatMap(Member::instance).orElseThrow());
     }
@@ -49,7 +50,7 @@ record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> method
                                 .filter(replica -> verdict(replica).allows(Use.COPY))
                                 .sorted(preference()),
                         sourceMember())
-                .filter(member -> objection(member).isEmpty())
+                .filter(member -> mayCopy(member).isAllowed())
                 .flatMap(member -> member.instance().stream())
                 .findFirst()
                 .map(Checked::of)
@@ -62,7 +63,9 @@ record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> method
 
     private String describeObjections() {
         return Stream.concat(sourceMember(), replicas())
-                .map(member -> objection(member).orElse("it is out of service or never promoted; name it with --donor")
+                .map(member -> mayCopy(member)
+                                .objection()
+                                .orElse("it is out of service or never promoted; name it with --donor")
                         + " (" + member.key() + ")")
                 .collect(Collectors.joining("; "));
     }
@@ -93,7 +96,8 @@ record DonorChoice(DonorRules rules, Function<Instance, Optional<String>> method
                 .thenComparing(replica -> acknowledgers.servers().contains(replica.key()));
     }
 
-    private Optional<String> objection(Member donor) {
-        return rules.objection(donor).or(() -> donor.instance().flatMap(methodObstacle));
+    private Verdict mayCopy(Member donor) {
+        return rules.mayCopy(donor)
+                .and(() -> donor.instance().map(suitsMethod).orElse(Verdict.unknown("it has never been probed")));
     }
 }

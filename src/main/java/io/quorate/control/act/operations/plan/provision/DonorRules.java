@@ -3,12 +3,12 @@ package io.quorate.control.act.operations.plan.provision;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.Condition;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.health.ServerVerdict;
-import io.quorate.model.health.ServerVerdict.Reason;
 import io.quorate.model.health.Use;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Decides whether a server may be copied. Its data must be good enough for a promotion, and it must be able to finish
- * the copy. Each method returns a clause about the donor.
+ * the copy. Each reason is a clause about the donor.
  *
  * @param source the recipient's future source. The donor is this server or one of its replicas.
  */
@@ -48,62 +48,51 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
     }
 
     /**
-     * Why the donor cannot be used, even if an operator names it; empty if it can. Tags count on a primary too, whose
+     * Whether the donor can be used at all, even if an operator names it. Tags count on a primary too, whose
      * data an operator may have accepted only because it was the last left.
      */
-    public Optional<String> objection(Member donor) {
+    public Verdict mayCopy(Member donor) {
         boolean isSource = donor.key().equals(source.key());
         return verdict(donor, planContext).obstacles(Use.COPY).stream()
                 .filter(reason -> !isSource || !TOLERATED_ON_SOURCE.contains(reason.condition()))
-                .map(Reason::text)
+                .map(reason -> Verdict.refused(reason.text()))
                 .findFirst()
-                .or(() -> donor.instance().filter(replica -> !isSource).flatMap(this::objectionToReplica))
-                .or(() -> obstacleToFinishing(donor));
+                .orElseGet(Verdict::allowed)
+                .and(() -> isSource ? Verdict.allowed() : hasDataOfSource(donor))
+                .and(() -> canFinish(donor));
     }
 
-    private Optional<String> objectionToReplica(Instance replica) {
-        if (!planContext.topology().sourceOf(replica.key()).map(Member::key).equals(Optional.of(source.key()))) {
-            return Optional.of("it is not replicating from " + source.key());
+    private Verdict hasDataOfSource(Member donor) {
+        if (!planContext.topology().sourceOf(donor.key()).map(Member::key).equals(Optional.of(source.key()))) {
+            return Verdict.refused("it is not replicating from " + source.key());
         }
-        if (hasNewErrantTransactions(replica)) {
-            return Optional.of(Condition.ERRANT_TRANSACTIONS.meaning());
+        Instance replica = donor.instance().orElse(null);
+        GtidSet onDonor = replica == null ? null : replica.gtid().executed().orElse(null);
+        GtidSet onSource = source.gtid().executed().orElse(null);
+        GtidSet onRecipient = recipient.gtid().executed().orElse(null);
+        if (replica == null || onDonor == null || onSource == null || onRecipient == null) {
+            return Verdict.unknown(
+                    "its GTIDs cannot be compared with those of " + source.key() + " and " + recipient.key());
         }
-        return isBehindRecipient(replica)
-                ? Optional.of("it has not yet applied some transactions that " + recipient.key() + " has")
-                : Optional.empty();
+        // This finds the replica's own writes before the periodic comparison with its source does.
+        GtidSet own = UnreplicatedTransactions.writtenBy(onDonor, replica.serverUuid(), replica.serverId());
+        if (!UnreplicatedTransactions.of(own, onSource).isEmpty()) {
+            return Verdict.refused(Condition.ERRANT_TRANSACTIONS.meaning());
+        }
+        // A former primary would skip the missing transactions, because they carry its own server_id.
+        GtidSet unapplied = onSource.subtract(onDonor);
+        return UnreplicatedTransactions.of(unapplied, onRecipient).equals(unapplied)
+                ? Verdict.allowed()
+                : Verdict.refused("it has not yet applied some transactions that " + recipient.key() + " has");
     }
 
-    /** Finds the replica's own writes before the periodic comparison with its source does. */
-    private boolean hasNewErrantTransactions(Instance replica) {
-        return replica.gtid()
-                .executed()
-                .map(executed -> UnreplicatedTransactions.writtenBy(executed, replica.serverUuid(), replica.serverId()))
-                .flatMap(own -> source.gtid().executed().map(all -> UnreplicatedTransactions.of(own, all)))
-                .filter(errant -> !errant.isEmpty())
-                .isPresent();
-    }
-
-    /** A former primary would skip the missing transactions, because they carry its own {@code server_id}. */
-    private boolean isBehindRecipient(Instance replica) {
-        Optional<GtidSet> unapplied = source.gtid()
-                .executed()
-                .flatMap(all -> replica.gtid().executed().map(all::subtract));
-        return unapplied
-                .flatMap(gtids -> recipient
-                        .gtid()
-                        .executed()
-                        .map(executed ->
-                                !UnreplicatedTransactions.of(gtids, executed).equals(gtids)))
-                .orElse(false);
-    }
-
-    private Optional<String> obstacleToFinishing(Member donor) {
+    private Verdict canFinish(Member donor) {
         boolean blocksWrites = planContext.policy().blocksWrites().test(donor.key());
         return SemiSyncVerdict.without(
                                 Set.of(recipient.key()), donor, planContext.replicasOf(donor.key()), blocksWrites)
                         .canCommit()
-                ? Optional.empty()
-                : Optional.of("a copy waits for its commits, and too few other semi-sync replicas acknowledge them."
+                ? Verdict.allowed()
+                : Verdict.refused("a copy waits for its commits, and too few other semi-sync replicas acknowledge them."
                         + " Attach another replica"
                         + (blocksWrites
                                 ? ", or let commits continue without one (onTooFewReplicas=continue)"

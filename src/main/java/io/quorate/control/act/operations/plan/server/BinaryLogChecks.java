@@ -8,6 +8,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 
 /** Preconditions for operations on a server's binary logs. */
@@ -38,19 +39,19 @@ final class BinaryLogChecks {
         return file.substring(0, Math.max(0, file.lastIndexOf('.')));
     }
 
-    /** Returns why the replica may still need the binary logs that precede the given file; empty if it does not. */
-    static Optional<String> reasonStillNeeded(Member replica, InstanceKey source, String file) {
+    /** Whether the replica is done with the binary logs that precede the given file. */
+    static Verdict isDoneWithLogs(Member replica, InstanceKey source, String file) {
         Optional<ReplicationChannel> channel = replica.instance().stream()
                 .flatMap(instance -> instance.channels().stream())
                 .filter(c -> c.source().reattached().equals(source))
                 .findFirst();
         if (channel.isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         BinlogCoordinates executed = channel.get().executedCoordinates();
         if (executed.compareTo(BinlogCoordinates.binary(file, 0)) <= 0) {
-            return Optional.of(replica.key() + " has executed up to " + executed + " only");
+            return Verdict.refused(replica.key() + " has executed up to " + executed + " only");
         }
-        return replica.isLastCheckValid() ? Optional.empty() : Optional.of(replica.key() + " is unreachable");
+        return replica.isLastCheckValid() ? Verdict.allowed() : Verdict.unknown(replica.key() + " is unreachable");
     }
 }

@@ -76,7 +76,8 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
 
     private Optional<Refusal> checkNotNeeded(PlanContext planContext, String firstRetainedFile) {
         return replicasIncludingDetached(planContext.topology(), key).stream()
-                .flatMap(replica -> BinaryLogChecks.reasonStillNeeded(replica, key, firstRetainedFile).stream())
+                .flatMap(
+                        replica -> BinaryLogChecks.isDoneWithLogs(replica, key, firstRetainedFile).objection().stream())
                 .findFirst()
                 .map(reason -> new Refusal(
                                 RefusalCode.WRONG_STATE,

@@ -121,6 +121,21 @@ class ErasureGateTest {
     }
 
     @Test
+    void aResetNeedsTheGtidsOfTheSourceForItsExport() {
+        assertThat(lastCheck(RESET, facts(""), facts("mariadb no-gtid", "", "")))
+                .contains(RefusalCode.ERRANT_TRANSACTIONS);
+    }
+
+    @Test
+    void relayLogsWithUnknownGtidsFromAnotherSourceAreNotErased() {
+        String channel = "no-gtid gtid-mode=ON detached read=bin.000002:900 exec=bin.000002:";
+
+        assertThat(firstCheck(rebuild(ERASE), facts(channel + 900))).isEmpty();
+        assertThat(firstCheck(rebuild(ERASE), facts(channel + 500))).contains(RefusalCode.ERRANT_TRANSACTIONS);
+        assertThat(firstCheck(rebuild(DISCARD), facts(channel + 500))).isEmpty();
+    }
+
+    @Test
     void aPurgeNeedsOnlyTheSameServer() {
         assertThat(lastCheck(PURGE, facts(""), facts("gtid=C:1-905 writable io-connecting\n  + db4")))
                 .isEmpty();

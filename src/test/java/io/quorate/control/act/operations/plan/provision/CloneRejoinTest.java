@@ -90,18 +90,18 @@ class CloneRejoinTest {
 
     @Test
     void requiresCloneCompatibleVersions() {
-        assertThat(CloneRejoin.versionMismatch(version("8.0.16"), version("8.0.16")))
-                .isPresent();
+        assertThat(CloneRejoin.canClone(version("8.0.16"), version("8.0.16")).isAllowed())
+                .isFalse();
         assertThat(refusal(cloneRejoin, TOPOLOGY.replace("db1", "db1 version=8.0.32")))
                 .contains("8.0.32 cannot clone 8.0.31");
-        assertThat(CloneRejoin.versionMismatch(version("8.0.41"), version("8.0.37")))
-                .isEmpty();
-        assertThat(CloneRejoin.versionMismatch(version("8.0.41"), version("8.0.36")))
-                .isPresent();
-        assertThat(CloneRejoin.versionMismatch(version("8.4.5"), version("8.4.3")))
-                .isEmpty();
-        assertThat(CloneRejoin.versionMismatch(version("8.4.3"), version("8.0.41")))
-                .isPresent();
+        assertThat(CloneRejoin.canClone(version("8.0.41"), version("8.0.37")).isAllowed())
+                .isTrue();
+        assertThat(CloneRejoin.canClone(version("8.0.41"), version("8.0.36")).isAllowed())
+                .isFalse();
+        assertThat(CloneRejoin.canClone(version("8.4.5"), version("8.4.3")).isAllowed())
+                .isTrue();
+        assertThat(CloneRejoin.canClone(version("8.4.3"), version("8.0.41")).isAllowed())
+                .isFalse();
     }
 
     private static ServerVersion version(String text) {
