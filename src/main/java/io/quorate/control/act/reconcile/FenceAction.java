@@ -10,15 +10,15 @@ import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
+import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.plan.EventHandover;
-import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.FenceAttempts;
-import io.quorate.control.act.recovery.run.FenceAttempts.Result;
+import io.quorate.control.act.recovery.run.FenceAttempts.Failed;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether to enforce or end the fence of one server, and records its status. It probes the current primary first, because an operator may have switched
- * roles since the last poll. Blocks the calling thread.
+ * Decides whether to enforce or end the fence of one server, and records its status. It probes the current primary
+ * first, because an operator may have switched roles since the last poll. Blocks the calling thread.
  */
 final class FenceAction {
 
@@ -79,23 +79,11 @@ final class FenceAction {
                         : probeResults.computeIfAbsent(other, server -> probe(services, server)));
     }
 
-    /** The server may still be writable, or in {@code offline_mode}. */
-    static final class ChangeFailed extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private final boolean isEffectUnknown;
-
-        private ChangeFailed(String reason, boolean isEffectUnknown) {
-            super(reason);
-            this.isEffectUnknown = isEffectUnknown;
-        }
-    }
-
     void run(RepairMemory memory) {
         try {
             applyWithRetry();
             memory.isFenceFailureRecorded = false;
-        } catch (ChangeFailed e) {
+        } catch (Failed e) {
             String message = "Failed to change read_only or offline_mode on the fenced server " + key
                     + "; retrying after each probe: " + e.getMessage();
             LOG.warn("{}", message);
@@ -107,10 +95,10 @@ final class FenceAction {
     }
 
     /** A lost statement must not leave two servers writable until the next probe. */
-    void applyWithRetry() throws ChangeFailed {
+    void applyWithRetry() throws Failed {
         try {
             apply();
-        } catch (ChangeFailed e) {
+        } catch (Failed e) {
             if (!e.isEffectUnknown) {
                 throw e;
             }
@@ -119,7 +107,7 @@ final class FenceAction {
         }
     }
 
-    private void apply() throws ChangeFailed {
+    private void apply() throws Failed {
         switch (repair) {
             case ServerRepair.EnforceFence enforce -> enforce(enforce.server(), enforce.wasChangedBySql());
             case ServerRepair.PauseWrites pause -> pauseWrites(pause.server());
@@ -130,7 +118,7 @@ final class FenceAction {
         }
     }
 
-    private void enforce(Instance server, boolean wasChangedBySql) throws ChangeFailed {
+    private void enforce(Instance server, boolean wasChangedBySql) throws Failed {
         if (status.isUnresolved() && isPrimaryAgain()) {
             releaseAsPrimary();
             return;
@@ -144,8 +132,8 @@ final class FenceAction {
             // the cluster without a writable server.
             return;
         }
-        if (!setReadOnly(EventHandover.disableEventsStep(server)
-                .filter(_ -> policy().promotion().movesScheduledEvents()))) {
+        boolean movesEvents = policy().promotion().movesScheduledEvents();
+        if (!setReadOnly(EventHandover.disableEventsStep(server).filter(_ -> movesEvents))) {
             return;
         }
         if (!status.isUnresolved()) {
@@ -162,22 +150,13 @@ final class FenceAction {
     }
 
     /** Returns false if the lease has ended or the status has changed. */
-    private boolean setReadOnly(Optional<Step> laterStep) throws ChangeFailed {
-        Plan plan = FenceAttempts.readOnlyPlan(key, FenceAttempts.READ_ONLY_TIMEOUT, laterStep);
-        Result result =
-                services.activity().fences().run(services, plan, claim(), lease.and(this::outdatedReason), _ -> {});
-        switch (result) {
-            case Result.Failed failed -> throw new ChangeFailed(failed.reason(), failed.isEffectUnknown());
-            case Result.ReadOnly(Optional<String> laterFailure) ->
-                laterFailure.ifPresent(
-                        reason -> LOG.warn("Scheduled events can still write on {}; disable them: {}", key, reason));
-            case Result.Interrupted _ -> {}
-        }
-        return result instanceof Result.ReadOnly;
+    private boolean setReadOnly(Optional<Step> laterStep) throws Failed {
+        StepGuard guard = lease.and(this::outdatedReason);
+        return services.activity().fences().setReadOnly(services, key, laterStep, claim(), guard);
     }
 
     /** If this ends between its steps, the server is read-only without the tag, and gets an ordinary fence. */
-    private void pauseWrites(Instance server) throws ChangeFailed {
+    private void pauseWrites(Instance server) throws Failed {
         if (!setReadOnly(Optional.empty())) {
             return;
         }
@@ -203,12 +182,12 @@ final class FenceAction {
         await(services.log().propose(new RecordSteps(status.recoveryUid(), List.of(step))));
     }
 
-    private void recordRejoin(InstanceKey source) throws ChangeFailed {
+    private void recordRejoin(InstanceKey source) throws Failed {
         if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
             try (ServerWriter gateway = services.gateways().forChanges(key, claim(), FenceAttempts.READ_ONLY_TIMEOUT)) {
                 gateway.clients().setOfflineMode(false);
             } catch (ServerException e) {
-                throw new ChangeFailed(String.valueOf(e.getMessage()), e.isChangeUnconfirmed());
+                throw new Failed(String.valueOf(e.getMessage()), e.isChangeUnconfirmed());
             }
         }
         commitStatusChange(Event.REJOINED, " rejoined: it replicates from " + source);

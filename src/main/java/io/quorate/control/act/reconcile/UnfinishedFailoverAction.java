@@ -3,6 +3,7 @@ package io.quorate.control.act.reconcile;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.run.FenceAttempts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -51,7 +52,7 @@ record UnfinishedFailoverAction(
             new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), primary), lease, isUnreachable)
                     .applyWithRetry();
             return true;
-        } catch (FenceAction.ChangeFailed e) {
+        } catch (FenceAttempts.Failed e) {
             LOG.warn(
                     "Failed to set {} read-only; fencing it: {}",
                     repair.status().key(),
@@ -84,7 +85,7 @@ record UnfinishedFailoverAction(
                 new ServerRepair.EnforceFence(fence, candidate, /* wasChangedBySql= */ false);
         try {
             new FenceAction(services, enforce, lease, isUnreachable).applyWithRetry();
-        } catch (FenceAction.ChangeFailed e) {
+        } catch (FenceAttempts.Failed e) {
             LOG.warn(
                     "Failed to set the candidate {} read-only. If it stays writable, {} is fenced; check both servers: {}",
                     fence.key(),

@@ -28,6 +28,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the fences of this node: those of recoveries, of the reconciler, and of an isolated data center. Fences of one
@@ -36,7 +38,9 @@ import java.util.stream.Stream;
  */
 public final class FenceAttempts {
 
-    /** How long the statement of a {@link #readOnlyPlan} may wait for locks. */
+    private static final Logger LOG = LoggerFactory.getLogger(FenceAttempts.class);
+
+    /** How long the statement of {@link #setReadOnly} may wait for locks. */
     public static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -52,15 +56,16 @@ public final class FenceAttempts {
     /** After this time, the reconciler alone enforces the fence, from the server's status. */
     private static final Duration RETRY_PERIOD = Duration.ofMinutes(1);
 
-    public sealed interface Result {
-        /** @param laterFailure describes a step that failed after the server was read-only */
-        record ReadOnly(Optional<String> laterFailure) implements Result {}
+    /** The server may still be writable. */
+    public static final class Failed extends Exception {
+        private static final long serialVersionUID = 1;
 
-        /** The guard rejected a step. */
-        record Interrupted() implements Result {}
+        public final boolean isEffectUnknown;
 
-        /** The server may still be writable. */
-        record Failed(String reason, boolean isEffectUnknown) implements Result {}
+        public Failed(String reason, boolean isEffectUnknown) {
+            super(reason);
+            this.isEffectUnknown = isEffectUnknown;
+        }
     }
 
     /** Whether a retry that is due should run. */
@@ -84,8 +89,7 @@ public final class FenceAttempts {
         return candidate + " became unreachable during promotion and may be writable; fencing it";
     }
 
-    /** Sets {@code super_read_only} even if commits are waiting for semi-sync, and then runs the later step. */
-    public static Plan readOnlyPlan(InstanceKey key, Duration timeout, Optional<Step> laterStep) {
+    static Plan readOnlyPlan(InstanceKey key, Duration timeout, Optional<Step> laterStep) {
         Step fence = new Step.SetReadOnly(
                 key, /* readOnly= */ true, /* superReadOnly= */ true, timeout, /* isForced= */ true);
         List<Step> steps = Stream.concat(Stream.of(fence), laterStep.stream()).toList();
@@ -98,13 +102,18 @@ public final class FenceAttempts {
     }
 
     /**
-     * Makes one attempt, and blocks until it has ended.
-     *
-     * @param plan changes exactly one server
-     * @param timeline receives each step that succeeds
+     * Sets {@code super_read_only} even if commits are waiting for semi-sync, and then runs the later step, whose failure
+     * is only logged. Makes one attempt, and blocks. Returns false if the guard has rejected a step.
      */
-    public Result run(
-            RecoveryServices services, Plan plan, WriteClaim claim, StepGuard guard, Consumer<String> timeline) {
+    public boolean setReadOnly(
+            RecoveryServices services, InstanceKey key, Optional<Step> laterStep, WriteClaim claim, StepGuard guard)
+            throws Failed {
+        return run(services, readOnlyPlan(key, READ_ONLY_TIMEOUT, laterStep), claim, guard, _ -> {});
+    }
+
+    private boolean run(
+            RecoveryServices services, Plan plan, WriteClaim claim, StepGuard guard, Consumer<String> timeline)
+            throws Failed {
         PlanReport report;
         try (FenceLock _ = acquireLock(serverOf(plan), services.tasks());
                 ServerWriters writers = new ServerWriters(services.gateways(), services.tasks(), claim)) {
@@ -114,16 +123,19 @@ public final class FenceAttempts {
                 }
             });
         }
-        if (report.guardRejection().isPresent()) {
-            return new Result.Interrupted();
+        // A rejection is not recorded, because a node that has lost its leadership cannot write to the timeline.
+        if (report.failures().isEmpty() || report.guardRejection().isPresent()) {
+            return report.guardRejection().isEmpty();
         }
-        ServerStepsReport steps = report.servers().getFirst();
-        if (steps.hasCompleted(Step.SetReadOnly.class)) {
-            return new Result.ReadOnly(steps.failure().map(_ -> steps.describeState()));
+        ServerStepsReport steps = report.failures().getFirst();
+        if (!steps.hasCompleted(Step.SetReadOnly.class)) {
+            StepOutcome outcome = steps.failure().orElseThrow().outcome();
+            throw new Failed(
+                    steps.describeState(), outcome instanceof StepOutcome.Failed failed && failed.isEffectUnknown());
         }
-        boolean isEffectUnknown = steps.failure().orElseThrow().outcome() instanceof StepOutcome.Failed failed
-                && failed.isEffectUnknown();
-        return new Result.Failed(steps.describeState(), isEffectUnknown);
+        LOG.warn("{} is read-only, but not fully fenced: {}", steps.key(), steps.describeState());
+        timeline.accept("the server is read-only, but not fully fenced: " + steps.describeState());
+        return true;
     }
 
     /**
@@ -168,17 +180,13 @@ public final class FenceAttempts {
         WriteClaim claim = new WriteClaim(WriteClaim.Kind.FENCE, "fence", lease, isWanted);
         Instant deadline = services.tasks().instant().plus(RETRY_PERIOD);
         return () -> {
-            switch (run(services, plan, claim, lease.and(isWanted), timeline)) {
-                case Result.Failed _
-                when !services.tasks().instant().isAfter(deadline) -> {
+            try {
+                run(services, plan, claim, lease.and(isWanted), timeline);
+            } catch (Failed e) {
+                if (!services.tasks().instant().isAfter(deadline)) {
                     return false;
                 }
-                case Result.Failed failed -> timeline.accept("failed to set the server read-only: " + failed.reason());
-                case Result.ReadOnly(Optional<String> laterFailure) ->
-                    laterFailure.ifPresent(
-                            reason -> timeline.accept("the server is read-only, but not fully fenced: " + reason));
-                // A node that has lost its leadership cannot write to the timeline.
-                case Result.Interrupted _ -> {}
+                timeline.accept("failed to set the server read-only: " + e.getMessage());
             }
             return true;
         };

@@ -9,9 +9,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.recovery.run.FenceAttempts;
-import io.quorate.control.act.recovery.run.FenceAttempts.Result;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -204,16 +202,24 @@ public final class IsolationGuard {
                 if (!begunFences.all().containsKey(key) || interruptedFences.remove(key) != null) {
                     begunFences.put(key, new BegunFence(services.tasks().instant(), status.isSemiSyncSource()));
                 }
-                if (!setReadOnly(key)) {
-                    return;
-                }
+                // If the result stays unknown, the next check finds the server read-only and records the begun fence.
+                WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
+                services.activity().fences().setReadOnly(services, key, Optional.empty(), claim, StepGuard.ALLOW_ALL);
+                LOG.warn(
+                        "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
+                        key,
+                        dataCenter);
             }
             BegunFence begun = begunFences.all().get(key);
             if (begun != null && !interruptedFences.containsKey(key)) {
                 recordFence(server, begun);
             }
-        } catch (ServerException e) {
-            logFailure(key, String.valueOf(e.getMessage()));
+        } catch (ServerException | FenceAttempts.Failed e) {
+            LOG.warn(
+                    "Data center {} is isolated, and {} may still accept writes; retrying: {}",
+                    dataCenter,
+                    key,
+                    e.getMessage());
         }
     }
 
@@ -250,26 +256,6 @@ public final class IsolationGuard {
                 fencesBeingCommitted.remove(key);
             }
         });
-    }
-
-    /** If the result stays unknown, the next check finds the server read-only and records the fence that has begun. */
-    private boolean setReadOnly(InstanceKey key) {
-        Plan plan = FenceAttempts.readOnlyPlan(key, FenceAttempts.READ_ONLY_TIMEOUT, Optional.empty());
-        WriteClaim claim = WriteClaim.withoutLeader(IsolationFence.TAG);
-        Result result = services.activity().fences().run(services, plan, claim, StepGuard.ALLOW_ALL, _ -> {});
-        if (result instanceof Result.Failed failed) {
-            logFailure(key, failed.reason());
-            return false;
-        }
-        LOG.warn(
-                "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
-                key,
-                dataCenter);
-        return true;
-    }
-
-    private void logFailure(InstanceKey key, String reason) {
-        LOG.warn("Data center {} is isolated, and {} may still accept writes; retrying: {}", dataCenter, key, reason);
     }
 
     private void commitFence(InstanceKey key, IsolationFence fence) {
