@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Sends one HTTP request. Implementations never retry, because only the caller knows whether a retry is safe. */
+/** Sends one HTTP request. Implementations never resend a change; only the caller knows whether that is safe. */
 public interface Exchange {
 
     /**
@@ -15,7 +16,7 @@ public interface Exchange {
      *
      * @param headers all headers except those that HTTP itself requires; each {@link Credentials} is a header name
      *     and value
-     * @param timeout for the whole exchange, once connected
+     * @param timeout for connecting and the response
      */
     record Request(String method, URI uri, List<Credentials> headers, Optional<String> body, Duration timeout) {}
 
@@ -31,7 +32,7 @@ public interface Exchange {
     final class NotSent extends IOException {
         private static final long serialVersionUID = 1;
 
-        NotSent(String message, Throwable cause) {
+        NotSent(String message, @Nullable Throwable cause) {
             super(message, cause);
         }
     }

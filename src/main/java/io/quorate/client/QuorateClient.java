@@ -33,14 +33,9 @@ public final class QuorateClient {
         this.leaderFinder = new LeaderFinder(exchange, settings);
     }
 
-    /**
-     * Creates a client that uses the JDK's HTTP client. That client does not support Unix sockets, so with a Unix
-     * socket endpoint each request opens its own connection instead.
-     */
+    /** Creates a client that reuses its connections, except those to a Unix socket. */
     public static QuorateClient of(ClientSettings settings) {
-        boolean usesUnixSocket = settings.endpoints().stream()
-                .anyMatch(endpoint -> Endpoints.unixSocketPath(endpoint).isPresent());
-        return usesUnixSocket ? forOneQuestion(settings) : new QuorateClient(settings, new JdkExchange(settings));
+        return new QuorateClient(settings, JdkExchange.pooled(settings));
     }
 
     /**
@@ -48,7 +43,7 @@ public final class QuorateClient {
      * each request.
      */
     public static QuorateClient forOneQuestion(ClientSettings settings) {
-        return new QuorateClient(settings, new SocketExchange(settings));
+        return new QuorateClient(settings, JdkExchange.unpooled(settings));
     }
 
     /** What is wrong with the clusters and with Quorate itself. */

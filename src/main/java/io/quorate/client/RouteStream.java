@@ -3,20 +3,26 @@ package io.quorate.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the {@link Route} of a cluster from one node at a time, as the JDBC driver does. One thread calls {@link #follow}
- * and {@link #read}; any thread may call the other methods. It retries nothing, and keeps no thread.
+ * and {@link #read}; any thread may call the other methods. It retries nothing, and keeps no thread between calls.
  */
 public final class RouteStream implements AutoCloseable {
 
@@ -26,19 +32,19 @@ public final class RouteStream implements AutoCloseable {
     private static final int MAX_LINE_BYTES = 1 << 20;
 
     private final ClientSettings settings;
-    private final SocketExchange exchange;
+
     private final String path;
     private volatile @Nullable String reportAddress;
 
     /** Guarded by {@code this}. */
-    private Socket socket = new Socket();
+    private @Nullable HttpClient connection;
 
     private boolean isClosed;
 
     /** A node has the settings' {@code leaderTimeout} to begin its answer. */
     public RouteStream(ClientSettings settings, String clusterAlias) {
         this.settings = settings;
-        this.exchange = new SocketExchange(settings);
+
         this.path = "v2/routes/" + ApiPath.element(clusterAlias);
     }
 
@@ -49,11 +55,9 @@ public final class RouteStream implements AutoCloseable {
      */
     public void follow(URI endpoint, Consumer<Route> listener) {
         try {
-            Socket connection = newSocket();
-            send(endpoint, path + "/events", connection, new Events(endpoint, connection, listener))
-                    .ifPresent(answer -> {
-                        throw notARoute(endpoint);
-                    });
+            send(endpoint, path + "/events", listener).ifPresent(answer -> {
+                throw notARoute(endpoint);
+            });
         } finally {
             reportAddress = null;
         }
@@ -61,7 +65,7 @@ public final class RouteStream implements AutoCloseable {
 
     /** Asks any node once. The node asks the leader if it knows one. */
     public Route read(URI endpoint) {
-        return send(endpoint, path, newSocket(), OutputStream.nullOutputStream())
+        return send(endpoint, path, _ -> {})
                 .filter(document -> document.has("authoritative"))
                 .map(Route::of)
                 .orElseThrow(() -> notARoute(endpoint));
@@ -76,7 +80,7 @@ public final class RouteStream implements AutoCloseable {
         if (address != null) {
             StringBuilder uri = new StringBuilder(address).append("?sequence=").append(sequence);
             servers.forEach(server -> uri.append("&idle=").append(ApiPath.query(server.toUriAuthority())));
-            var _ = exchange.send(request("POST", uri.toString()));
+            var _ = JdkExchange.unpooled(settings).send(request("POST", uri.toString()));
         }
     }
 
@@ -84,35 +88,87 @@ public final class RouteStream implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        SocketExchange.close(socket);
+        if (connection != null) {
+            connection.shutdownNow();
+        }
     }
 
-    private synchronized Socket newSocket() {
-        socket = new Socket();
+    private synchronized HttpClient newConnection(URI endpoint) throws IOException {
         if (isClosed) {
-            SocketExchange.close(socket);
+            throw new IOException("the stream is closed");
         }
-        return socket;
+        connection = JdkExchange.directClient(settings, endpoint);
+        return connection;
     }
 
     /** Returns the document, or empty if the node sent events. */
-    private Optional<JsonNode> send(URI endpoint, String requestPath, Socket connection, OutputStream events) {
+    private Optional<JsonNode> send(URI endpoint, String requestPath, Consumer<Route> listener) {
         Call call = Call.read(requestPath);
         Outcome outcome;
         try {
-            Optional<Exchange.Reply> reply =
-                    exchange.stream(request("GET", endpoint + "/" + requestPath), connection, events);
+            Optional<Exchange.Reply> reply = get(endpoint, requestPath, listener);
             if (reply.isEmpty()) {
                 return Optional.empty();
             }
             outcome = Outcome.of(call, endpoint, settings.withoutTokens(reply.get()));
         } catch (IOException e) {
-            outcome = Outcome.of(call, endpoint, e);
+            outcome = Outcome.of(
+                    call, endpoint, e instanceof SocketTimeoutException ? e : JdkExchange.translate(e, endpoint));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            outcome = Outcome.of(call, endpoint, new InterruptedIOException("interrupted"));
         }
         if (outcome instanceof Outcome.Done done) {
             return Optional.of(done.answer().value());
         }
         throw ((Outcome.Failed) outcome).why();
+    }
+
+    private Optional<Exchange.Reply> get(URI endpoint, String requestPath, Consumer<Route> listener)
+            throws IOException, InterruptedException {
+        HttpClient http = newConnection(endpoint);
+        try {
+            HttpResponse<InputStream> response = http.send(
+                    JdkExchange.toHttpRequest(request("GET", endpoint + "/" + requestPath)),
+                    HttpResponse.BodyHandlers.ofInputStream());
+            String type = response.headers().firstValue("Content-Type").orElse("");
+            if (response.statusCode() == 200 && type.startsWith("text/event-stream")) {
+                copyBody(http, response.body(), new Events(endpoint, listener));
+                return Optional.empty();
+            }
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            copyBody(http, response.body(), body);
+            return Optional.of(JdkExchange.toReply(response, body.toString(StandardCharsets.UTF_8)));
+        } finally {
+            http.shutdownNow();
+        }
+    }
+
+    /** The JDK's client has no timeout for reading a body, so a timer shuts the client down when the node is silent. */
+    private void copyBody(HttpClient http, InputStream body, OutputStream target) throws IOException {
+        byte[] buffer = new byte[8192];
+        while (true) {
+            Duration limit = reportAddress == null ? settings.leaderTimeout() : SILENCE_LIMIT;
+            CompletableFuture<Boolean> isInTime =
+                    new CompletableFuture<Boolean>().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = isInTime.thenAccept(inTime -> {
+                if (!inTime) {
+                    http.shutdownNow();
+                }
+            });
+            int count;
+            try {
+                count = body.read(buffer);
+            } catch (IOException e) {
+                throw isInTime.getNow(true) ? e : JdkExchange.timedOut(e);
+            } finally {
+                isInTime.complete(true);
+            }
+            if (count < 0) {
+                return;
+            }
+            target.write(buffer, 0, count);
+        }
     }
 
     private Exchange.Request request(String method, String uri) {
@@ -129,22 +185,15 @@ public final class RouteStream implements AutoCloseable {
     private final class Events extends OutputStream {
 
         private final URI endpoint;
-        private final Socket connection;
+
         private final Consumer<Route> listener;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
         private String event = "";
 
-        Events(URI endpoint, Socket connection, Consumer<Route> listener) {
+        Events(URI endpoint, Consumer<Route> listener) {
             this.endpoint = endpoint;
-            this.connection = connection;
-            this.listener = listener;
-        }
 
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            for (int i = offset; i < offset + length; i++) {
-                write(bytes[i]);
-            }
+            this.listener = listener;
         }
 
         @Override
@@ -165,9 +214,9 @@ public final class RouteStream implements AutoCloseable {
             }
         }
 
-        private void dispatch(JsonNode data) throws IOException {
+        private void dispatch(JsonNode data) {
             if (event.equals("hello")) {
-                connection.setSoTimeout(Math.toIntExact(SILENCE_LIMIT.toMillis()));
+
                 reportAddress = endpoint + "/v2/route-reports/"
                         + ApiPath.element(data.path("stream").asText());
             } else if (event.equals("route")) {

@@ -8,7 +8,7 @@ import javax.net.ssl.SSLException;
 /** Describes why a request got no response. Many exceptions of the JDK's HTTP client have no message. */
 public final class TransportFailure {
 
-    static final String NO_RESPONSE = "the node closed the connection without a response";
+    private static final String NO_RESPONSE = "the node closed the connection without a response";
 
     private static final String USE_HTTPS = "; if it uses TLS, connect with https://";
 
@@ -16,8 +16,11 @@ public final class TransportFailure {
 
     /** Like {@link #sentence(Throwable)}, but does not advise HTTPS for an address that has it already. */
     public static String sentence(Throwable failure, URI address) {
-        String sentence = sentence(failure);
-        return "https".equalsIgnoreCase(address.getScheme()) ? sentence.replace(USE_HTTPS, "") : sentence;
+        return "https".equalsIgnoreCase(address.getScheme()) && isUnanswered(failure) ? NO_RESPONSE : sentence(failure);
+    }
+
+    private static boolean isUnanswered(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("header parser received no bytes");
     }
 
     /** Whether the node speaks plain HTTP. The JDK's sockets and its HTTP client word that differently. */
@@ -40,7 +43,7 @@ public final class TransportFailure {
                         + "); connect with a name that the certificate lists";
             }
         }
-        if (message.equals(NO_RESPONSE) || message.contains("header parser received no bytes")) {
+        if (isUnanswered(failure)) {
             return NO_RESPONSE + USE_HTTPS;
         }
         if (isPlainText(failure)) {

@@ -120,7 +120,7 @@ class ClientTlsTest {
     }
 
     /**
-     * The two kinds of client: {@code of} uses the JDK's HTTP client, and {@code forOneQuestion} uses plain sockets.
+     * The two kinds of client: {@code of} pools its connections, and {@code forOneQuestion} does not.
      */
     private static List<Function<ClientSettings, QuorateClient>> clientFactories() {
         return List.of(QuorateClient::of, QuorateClient::forOneQuestion);

@@ -18,10 +18,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests retries, leader detection and error reporting with both HTTP transports.
+ * Tests retries, leader detection and error reporting with and without a connection pool.
  *
  * <p>{@code withPatience} sets how long the client retries a request, and {@code notes()} is the API for tags and
- * downtimes. {@code forOneQuestion} creates a client for short-lived programs, which uses plain sockets.
+ * downtimes. {@code forOneQuestion} creates a client for short-lived programs.
  */
 @ParameterizedClass
 @MethodSource("clientFactories")
@@ -39,8 +39,8 @@ class QuorateClientTest {
 
     static Stream<ClientFactory> clientFactories() {
         return Stream.of(
-                new ClientFactory("JDK HttpClient", QuorateClient::of),
-                new ClientFactory("plain sockets", QuorateClient::forOneQuestion));
+                new ClientFactory("pooled", QuorateClient::of),
+                new ClientFactory("unpooled", QuorateClient::forOneQuestion));
     }
 
     private final ClientFactory clientFactory;
@@ -79,6 +79,27 @@ class QuorateClientTest {
 
     private static Reply leaderCheckReply(boolean isLeader) {
         return isLeader ? Reply.json("\"OK\"") : Reply.json(404, "\"Not leader\"");
+    }
+
+    @Test
+    void aResponseThatStallsAfterItsHeadersTimesOut() {
+        firstNode.answer("clusters-info", "[").stallAfterBodies();
+        QuorateClient client = clientFactory
+                .open()
+                .apply(ClientSettings.of(firstNode.address())
+                        .withReadTimeout(Duration.ofSeconds(2))
+                        .withPatience(Duration.ZERO));
+        assertThatThrownBy(() -> await(client.clusters().all())).isInstanceOf(QuorateException.TimedOut.class);
+    }
+
+    @Test
+    void sendsNoHeaderThatTheJdkWouldAlterOrReject() {
+        for (Credentials header : List.of(Credentials.header("X-User", "josé"), Credentials.header("Host", "a"))) {
+            QuorateClient client =
+                    client(ClientSettings.of(firstNode.address()).with(header).withPatience(Duration.ZERO));
+            assertThatThrownBy(() -> await(client.clusters().all())).isInstanceOf(QuorateException.NoLeader.class);
+        }
+        assertThat(firstNode.requests()).isEmpty();
     }
 
     @Test

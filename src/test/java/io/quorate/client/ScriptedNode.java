@@ -74,6 +74,7 @@ public final class ScriptedNode implements AutoCloseable {
     private final List<Request> requests = Collections.synchronizedList(new ArrayList<>());
     private final CountDownLatch closedLatch = new CountDownLatch(1);
     private volatile Function<Request, Reply> script = request -> NOT_FOUND;
+    private volatile boolean stallsAfterBodies;
     private final Map<String, Reply> fixedReplies = new ConcurrentHashMap<>();
 
     public ScriptedNode() {
@@ -104,6 +105,11 @@ public final class ScriptedNode implements AutoCloseable {
     public ScriptedNode script(Function<Request, Reply> newScript) {
         script = newScript;
         return this;
+    }
+
+    /** From now on, the node sends each body but never ends the response. */
+    void stallAfterBodies() {
+        stallsAfterBodies = true;
     }
 
     public List<Request> requests() {
@@ -146,8 +152,12 @@ public final class ScriptedNode implements AutoCloseable {
         exchange.getResponseHeaders().set("Content-Type", reply.contentType());
         reply.requestId().ifPresent(id -> exchange.getResponseHeaders().set("X-Request-Id", id));
         // Length 0 selects chunked encoding, which the client must also handle.
-        exchange.sendResponseHeaders(reply.status(), uri.length() % 2 == 0 ? body.length : 0);
+        exchange.sendResponseHeaders(reply.status(), uri.length() % 2 == 0 && !stallsAfterBodies ? body.length : 0);
         exchange.getResponseBody().write(body);
+        if (stallsAfterBodies) {
+            exchange.getResponseBody().flush();
+            blockUntilClosed();
+        }
         exchange.close();
     }
 

@@ -78,6 +78,20 @@ class UnixSocketTest {
     }
 
     @Test
+    void clientDoesNotTrustATruncatedResponse() throws IOException {
+        try (ServerSocketChannel dyingServer = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            dyingServer.bind(UnixDomainSocketAddress.of(socketPath()));
+            var answer =
+                    QuorateClient.of(ClientSettings.of("unix:" + socketPath())).call(Call.unrepeatable("change"));
+            try (SocketChannel connection = dyingServer.accept()) {
+                connection.read(ByteBuffer.allocate(4096));
+                send(connection, "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n12");
+            }
+            assertThatThrownBy(() -> QuorateClient.await(answer)).isInstanceOf(QuorateException.OutcomeUnknown.class);
+        }
+    }
+
+    @Test
     void clientNamesTheSocketWhenItCannotConnect() {
         ClientSettings settings = ClientSettings.of("unix:" + socketPath()).withPatience(Duration.ZERO);
         assertThatThrownBy(() -> QuorateClient.await(QuorateClient.of(settings).call(Call.read("lb-check"))))
