@@ -22,7 +22,7 @@ final class DriverVersion {
         }
         LoggerFactory.getLogger(DriverVersion.class)
                 .warn(
-                        "Connector/J has version {}, so each connection needs over 30 kB more memory; use version {} to avoid that",
+                        "Connector/J has version {}, so each connection needs about 28 kB more memory; use version {} to avoid that",
                         Objects.requireNonNullElse(version, "unknown"),
                         SHIPPED);
         return false;
