@@ -176,7 +176,7 @@ class LayersTest {
     /** Tags are text for people and for older nodes. Decisions read the typed record. */
     @Test
     void noDecisionReadsOrWritesATag() {
-        Set<String> tagAccessors = Set.of("storedTags", "tagsOf", "forOlderNodes");
+        Set<String> tagAccessors = Set.of("storedTags", "tagTexts", "tagsOf", "forOlderNodes");
         assertThat(classes.stream()
                         .filter(type -> Set.of("model", "control", "health").contains(topLevelPackage(type)))
                         .filter(type -> !type.isEquivalentTo(Annotations.class))

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param clusterDowntime the cluster's latest downtime, which may have ended
  * @param maintenance the latest maintenance, which may have ended
  * @param registeredRule a registered promotion rule that has not expired
- * @param storedTags the operators' tags, and those of Quorate's that are still stored as text. Decisions read {@code record}
+ * @param tagTexts the tags that no entry of the record shows, above all the operators'. Decisions read {@code record}
  * @param advertisedHost the host name that replicas should use for this server; empty to use the host of the server's
  *     key
  * @param losslessEnd present for a failed lossless primary that has not rejoined
@@ -26,7 +26,7 @@ public record Annotations(
         Optional<ClusterDowntime> clusterDowntime,
         Optional<Maintenance> maintenance,
         Optional<PromotionRule> registeredRule,
-        SortedMap<String, String> storedTags,
+        SortedMap<String, String> tagTexts,
         ServerRecord record,
         String advertisedHost,
         Optional<LosslessEnd> losslessEnd,
@@ -44,7 +44,7 @@ public record Annotations(
             /* mayReissueGtids= */ false);
 
     public Annotations {
-        storedTags = Collections.unmodifiableSortedMap(new TreeMap<>(storedTags));
+        tagTexts = Collections.unmodifiableSortedMap(new TreeMap<>(tagTexts));
     }
 
     /** @param entry empty to remove the entry */
@@ -55,7 +55,7 @@ public record Annotations(
                 clusterDowntime,
                 maintenance,
                 registeredRule,
-                storedTags,
+                tagTexts,
                 changed,
                 advertisedHost,
                 losslessEnd,

@@ -46,7 +46,7 @@ public interface RecordEntry {
         public static final String TAG = "semi-sync-pending";
     }
 
-    /** The target of a takeover may still replicate from the old primary. */
+    /** Shows that the target of a takeover may still replicate from the old primary. Only log formats before 9 store it. */
     record ReplacedSource(InstanceKey source) implements RecordEntry {}
 
     /**

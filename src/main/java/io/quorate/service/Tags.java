@@ -2,7 +2,6 @@ package io.quorate.service;
 
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.operations.plan.Cause;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.api.v2.ProblemCode;
@@ -28,14 +27,14 @@ public record Tags(FleetLookup fleet, Changes changes) {
     }
 
     public SortedMap<String, String> of(InstanceKey key) {
-        return fleet.state().metadata().tagsOf(key);
+        return fleet.state().tagsOf(key);
     }
 
     /** The tagged servers that match every selector. */
     public List<InstanceKey> matching(List<TagSelector> selectors) {
-        ServerMetadata metadata = fleet.state().metadata();
-        return metadata.taggedServers().stream()
-                .filter(server -> selectors.stream().allMatch(selector -> selector.matches(metadata.tagsOf(server))))
+        ReplicatedState state = fleet.state();
+        return state.taggedServers().stream()
+                .filter(server -> selectors.stream().allMatch(selector -> selector.matches(state.tagsOf(server))))
                 .toList();
     }
 

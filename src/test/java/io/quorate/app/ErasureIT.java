@@ -309,7 +309,7 @@ class ErasureIT {
     }
 
     private Map<String, String> tags(SandboxServer server) {
-        return fixture.node().readModel().state().metadata().tagsOf(server.key());
+        return fixture.node().readModel().state().tagsOf(server.key());
     }
 
     private JsonNode copy(SandboxServer server) {

@@ -293,7 +293,7 @@ class ProvisioningIT {
     }
 
     private static Map<String, String> tags(FailoverFixture fixture, SandboxServer server) {
-        return fixture.node().readModel().state().metadata().tagsOf(server.key());
+        return fixture.node().readModel().state().tagsOf(server.key());
     }
 
     private static Optional<PendingCopy> pendingCopy(FailoverFixture fixture, SandboxServer server) {

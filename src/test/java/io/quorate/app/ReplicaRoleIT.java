@@ -94,7 +94,7 @@ class ReplicaRoleIT {
                         .contains("max_error_count");
             }
             var annotations = fixture.member(special).annotations();
-            softly.assertThat(annotations.storedTags()).containsEntry("purpose", "reports");
+            softly.assertThat(annotations.tagTexts()).containsEntry("purpose", "reports");
             softly.assertThat(annotations.downtime()).isPresent();
             softly.assertThat(fixture.member(special).promotionRule()).isEqualTo(PromotionRule.MUST_NOT);
             softly.assertThat(fixture.member(special).isReplicating()).isTrue();

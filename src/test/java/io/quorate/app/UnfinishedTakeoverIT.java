@@ -66,12 +66,7 @@ class UnfinishedTakeoverIT {
     }
 
     private static boolean isTagged(FailoverFixture fixture, SandboxServer server) {
-        return fixture.node()
-                .readModel()
-                .state()
-                .metadata()
-                .tagsOf(server.key())
-                .containsKey("replaced-source");
+        return fixture.node().readModel().state().tagsOf(server.key()).containsKey("replaced-source");
     }
 
     /** An open connection keeps its global privileges. */

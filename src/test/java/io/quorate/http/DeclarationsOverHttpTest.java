@@ -119,7 +119,7 @@ class DeclarationsOverHttpTest {
     }
 
     private Map<String, String> tagsOf(String host) {
-        return node.log.state().metadata().tagsOf(key(host));
+        return node.log.state().tagsOf(key(host));
     }
 
     @Test

@@ -45,7 +45,7 @@ class ReservedStateTest {
     }
 
     private Map<String, String> tags() {
-        return node.log.state().metadata().tagsOf(key("db2"));
+        return node.log.state().tagsOf(key("db2"));
     }
 
     private static HttpRequest put(String path, String body) {

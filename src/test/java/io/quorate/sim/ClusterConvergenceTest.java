@@ -12,9 +12,9 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.Transition;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -148,7 +148,7 @@ class ClusterConvergenceTest {
             sim.faults().kill("db1");
             assertThat(sim.awaitRecovery().successor()).isEmpty();
 
-            sim.sleep(PendingUndo.TIME_LIMIT.plusMinutes(1));
+            sim.sleep(WritesToRestore.TIME_LIMIT.plusMinutes(1));
             sim.faults().restart("db1", /* isWritable= */ true, 0);
             sim.faults().endOutage("db2");
 

@@ -109,7 +109,7 @@ class CopyTest {
     }
 
     private static Map<String, String> tags(Simulation sim, String host) {
-        return sim.state().metadata().tagsOf(sim.key(host));
+        return sim.state().tagsOf(sim.key(host));
     }
 
     private static Optional<Phase> phase(Simulation sim, String host) {

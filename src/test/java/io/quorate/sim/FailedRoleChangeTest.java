@@ -14,9 +14,9 @@ import io.quorate.control.act.operations.plan.server.StopReplica;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -134,7 +134,7 @@ class FailedRoleChangeTest {
         sim.sleep(SEVERAL_PROBES);
         assertThat(sim.servers()).filteredOn(SimServer::isWritable).containsExactly(sim.server(primary));
         assertThat(sim.server(primary).source()).isEmpty();
-        assertThat(sim.servers()).noneMatch(server -> sim.tags(server.name()).containsKey(PendingUndo.TAG));
+        assertThat(sim.servers()).noneMatch(server -> sim.tags(server.name()).containsKey(WritesToRestore.TAG));
         sim.settle();
     }
 
@@ -435,7 +435,7 @@ class FailedRoleChangeTest {
             sim.sleep(Duration.ofMinutes(4));
 
             assertThat(sim.recoveries()).hasSize(4);
-            assertThat(sim.tags("db1")).doesNotContainKey(PendingUndo.TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey(WritesToRestore.TAG);
         });
     }
 
@@ -455,7 +455,7 @@ class FailedRoleChangeTest {
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db3"));
             sim.sleep(SEVERAL_PROBES);
             assertThat(sim.server("db2").isReplicating()).isTrue();
-            assertThat(sim.tags("db2")).doesNotContainKey(PendingUndo.TAG);
+            assertThat(sim.tags("db2")).doesNotContainKey(WritesToRestore.TAG);
         });
     }
 
@@ -506,13 +506,13 @@ class FailedRoleChangeTest {
                 sim.faults().kill("db1");
                 sim.faults().restart("db1", /* isWritable= */ false, 0);
             } else {
-                sim.sleep(PendingUndo.TIME_LIMIT);
+                sim.sleep(WritesToRestore.TIME_LIMIT);
             }
 
             assertStaysReadOnly(sim);
             sim.faults().endOutage("db2");
             assertStaysReadOnly(sim);
-            assertThat(sim.tags("db1")).doesNotContainKey(PendingUndo.TAG);
+            assertThat(sim.tags("db1")).doesNotContainKey(WritesToRestore.TAG);
         });
     }
 
@@ -541,7 +541,7 @@ class FailedRoleChangeTest {
             start(sim, Setup.RECOMMENDED);
             SimOperator operator = new SimOperator(sim, sim.checkedClusters().get(0));
             loseTarget(sim, change, StatementOutcome.LOSE_REQUEST);
-            assertThat(sim.tags("db1")).containsKey(PendingUndo.TAG);
+            assertThat(sim.tags("db1")).containsKey(WritesToRestore.TAG);
             switch (obstacle) {
                 case TARGET_HAS_A_COMMIT -> sim.faults().writeErrantTransaction("db2");
                 case PRIMARY_RESTARTED -> {
@@ -558,11 +558,11 @@ class FailedRoleChangeTest {
                     }
                 }
                 case OPERATOR_SETS_READ_ONLY -> operate(sim, new SwitchReadOnly(sim.key("db1"), true));
-                case TAG_REMOVED -> sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), PendingUndo.TAG));
+                case TAG_REMOVED -> sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), WritesToRestore.TAG));
                 case DOWNTIME -> operator.beginDowntime(sim.server("db1"));
                 case MAINTENANCE -> operator.beginMaintenance(sim.server("db1"));
                 case RECOVERIES_DISABLED -> operator.disableRecoveries();
-                case TIME_LIMIT -> sim.sleep(PendingUndo.TIME_LIMIT);
+                case TIME_LIMIT -> sim.sleep(WritesToRestore.TIME_LIMIT);
             }
 
             sim.faults().endOutage("db2");

@@ -505,6 +505,6 @@ final class FinalStateChecks {
     }
 
     private Map<String, String> tagsOf(SimServer server) {
-        return simulation.state().metadata().tagsOf(server.key());
+        return simulation.state().tagsOf(server.key());
     }
 }

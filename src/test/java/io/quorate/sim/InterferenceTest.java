@@ -110,7 +110,7 @@ class InterferenceTest {
 
             awaitCommit(sim, "db1");
             sim.sleep(Duration.ofSeconds(20));
-            assertThat(sim.state().metadata().tagsOf(sim.key("db1"))).doesNotContainKey(PrimaryRole.TAG);
+            assertThat(sim.state().tagsOf(sim.key("db1"))).doesNotContainKey(PrimaryRole.TAG);
         });
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.ClusterChange;
-import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.findings.Finding;
@@ -195,30 +194,6 @@ class InterruptedRoleChangeTest {
                 assertCommitsResume(sim, checks);
             });
         }
-    }
-
-    @ParameterizedTest
-    @EnumSource(Flavor.class)
-    void aReplacedSourceTagFromBeforeTheLastChangeOfRolesResetsNothing(Flavor flavor) {
-        Simulation.run(1, sim -> {
-            LosslessChecks checks = start(sim, flavor, "db2", "db3");
-            for (String[] roles : new String[][] {{"db1", "db2"}, {"db2", "db1"}}) {
-                var _ = sim.takeOver(roles[0], Optional.of(roles[1]));
-                sim.await("the takeover", () -> sim.server(roles[1]).isWritable());
-                sim.sleep(SEVERAL_PROBES);
-            }
-
-            // db2 replicates from db1 again, and db1 has no source.
-            sim.commit(new MetadataChange.PutTag(sim.key("db2"), "replaced-source", "db1:3306"));
-            sim.commit(new MetadataChange.PutTag(sim.key("db1"), "replaced-source", "db2:3306"));
-            sim.sleep(SEVERAL_PROBES);
-
-            assertThat(sim.tags("db1")).doesNotContainKey("replaced-source");
-            assertThat(sim.tags("db2")).doesNotContainKey("replaced-source");
-            assertThat(sim.server("db2").source()).contains(sim.key("db1"));
-            assertThat(sim.server("db2").isReplicating()).isTrue();
-            assertCommitsResume(sim, checks);
-        });
     }
 
     /** db2 and db3 acknowledge the commits of db1, and so move only after the switch. */

@@ -10,9 +10,9 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.Faults.Outage;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
@@ -316,7 +316,7 @@ class LeftoverCandidatesTest {
             sim.addCluster("db1", "db2", "db3");
             script.start();
             loseCandidateWithAWrite(script);
-            sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), PendingUndo.TAG));
+            sim.commit(new MetadataChange.DeleteTag(sim.key("db1"), WritesToRestore.TAG));
 
             sim.faults().endOutage("db2");
 

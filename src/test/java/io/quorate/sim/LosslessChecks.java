@@ -6,9 +6,9 @@ import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Write;
 import java.util.List;
@@ -110,7 +110,7 @@ final class LosslessChecks implements SimRaft.Listener {
     /** Nothing is lost yet: the old primary stays read-only, and the failover is completed when its candidate returns. */
     private boolean awaitsCandidate(Write write, SimServer oldPrimary) {
         return oldPrimary.isReadOnly()
-                && sim.tags(oldPrimary.name()).containsKey(PendingUndo.TAG)
+                && sim.tags(oldPrimary.name()).containsKey(WritesToRestore.TAG)
                 && write.server().hasRowOf(write)
                 && sim.state()
                         .recoveries()

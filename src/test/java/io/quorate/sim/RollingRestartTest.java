@@ -124,7 +124,7 @@ class RollingRestartTest {
         for (SimServer server : sim.servers()) {
             boolean isListed = sim.servers().stream()
                     .filter(SimServer::isWritable)
-                    .map(primary -> sim.state().metadata().tagsOf(primary.key()))
+                    .map(primary -> sim.state().tagsOf(primary.key()))
                     .flatMap(tags -> TestTags.entryIn(tags, Acknowledgers.class).stream())
                     .anyMatch(record -> record.servers().contains(server.key()));
             if (!server.isRunning() && isListed) {

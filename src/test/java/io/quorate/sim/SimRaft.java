@@ -53,12 +53,12 @@ final class SimRaft {
     private long leaseSuspendedUntil;
 
     /** The newest log format that all nodes support. */
-    int supportedFormat = Formats.CURRENT;
+    int supportedFormat = Integer.getInteger("simulation.format", Formats.CURRENT);
 
     SimRaft(EventLoop loop, int nodeCount) {
         this.loop = loop;
         this.nodeCount = nodeCount;
-        states.add(new HousekeepingChange.ActivateFormat(Formats.CURRENT)
+        states.add(new HousekeepingChange.ActivateFormat(supportedFormat)
                 .applyTo(ReplicatedState.EMPTY)
                 .state());
         loop.environmentTasks().every(HEARTBEAT_INTERVAL, this::heartbeat);

@@ -471,7 +471,7 @@ public final class Simulation {
 
     /** The server's committed tags. */
     Map<String, String> tags(String host) {
-        return state().metadata().tagsOf(key(host));
+        return state().tagsOf(key(host));
     }
 
     public List<RecoveryRecord> recoveries() {

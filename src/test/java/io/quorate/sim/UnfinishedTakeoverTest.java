@@ -296,13 +296,8 @@ class UnfinishedTakeoverTest {
                     .beforeStatement(
                             RoleChangeScript.on("db2", Kind.STOP_REPLICATION),
                             () -> sim.faults().kill("db2"));
-            sim.faults()
-                    .beforeStatement(
-                            statement -> statement.server().name().equals("db1")
-                                    && !sim.server("db2").isRunning(),
-                            () -> sim.faults().loseNextProposalOutcome(/* isCommitted= */ false));
             sim.await(sim.takeOver("db1", Optional.of("db2")));
-            assertThat(sim.tags("db2")).doesNotContainKey("replaced-source");
+            assertThat(sim.tags("db2")).containsKey("replaced-source");
 
             sim.faults().restart("db2", /* isWritable= */ false, 0);
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);

@@ -4,7 +4,6 @@ import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.RepairKeys;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import io.quorate.model.RecordEntry.ReusedGtids;
@@ -14,6 +13,7 @@ import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
+import io.quorate.model.intent.WritesToRestore;
 import io.quorate.sim.server.SimServer;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ final class WholeCheck {
             StatementChecks.RECONNECT_TAG,
             OriginalNetTimeout.TAG,
             IsolationFence.TAG,
-            PendingUndo.TAG,
+            WritesToRestore.TAG,
             RelaxedSyncing.TAG);
 
     private final Simulation sim;
@@ -112,7 +112,7 @@ final class WholeCheck {
         return checked.servers().stream()
                 .anyMatch(server -> faults.mayHaveReusedErrantGtids(server)
                         && (sim.state().recoveries().serverStatuses().isFenced(server.key())
-                                || sim.tags(server.name()).containsKey(PendingUndo.TAG))
+                                || sim.tags(server.name()).containsKey(WritesToRestore.TAG))
                         && !cluster.primary().heldWrites().containsAll(server.heldWrites()));
     }
 

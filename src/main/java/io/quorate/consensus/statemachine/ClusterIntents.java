@@ -1,9 +1,6 @@
 package io.quorate.consensus.statemachine;
 
-import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
@@ -56,6 +53,10 @@ public record ClusterIntents(SortedMap<InstanceKey, ClusterIntent> byPrimary) {
     /** The intent that has an entry for the server. */
     public Optional<ClusterIntent> changing(InstanceKey server) {
         return indexed().find(server).findFirst();
+    }
+
+    public Optional<ServerIntent> entryOf(InstanceKey server) {
+        return changing(server).flatMap(intent -> intent.server(server));
     }
 
     /** The intent to which this recovery, or an interrupted one that it resumes, was the last to add. */
@@ -123,14 +124,8 @@ public record ClusterIntents(SortedMap<InstanceKey, ClusterIntent> byPrimary) {
 
     /** An operator who removes the tag that announces work on a candidate cancels that work. */
     ClusterIntents withTagRemoved(InstanceKey server, String tag) {
-        return changing(server)
-                        .flatMap(intent -> intent.server(server))
-                        .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE
-                                && tag.equals(
-                                        entry.wantedSource().isPresent()
-                                                ? PendingUndo.TAG
-                                                : ReservedTags.of(ReplacedSource.class)
-                                                        .name()))
+        return entryOf(server)
+                        .filter(entry -> CandidateTag.isCancelledByRemovalOf(entry, tag))
                         .isPresent()
                 ? withoutServer(server)
                 : this;

@@ -1,7 +1,6 @@
 package io.quorate.consensus.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.quorate.model.InstanceKey;
 import java.time.Instant;
 
 /**
@@ -61,13 +60,8 @@ public sealed interface HousekeepingChange extends Change {
     record ActivateFormat(int version) implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.metadata();
-            if (version >= Formats.V9) {
-                for (InstanceKey server : state.metadata().storedTags().keySet()) {
-                    metadata = metadata.withTagsMigrated(server);
-                }
-            }
-            ReplicatedState activated = state.withFormat(version).with(metadata);
+            boolean isMigrating = version >= Formats.V9 && state.format() < Formats.V9;
+            ReplicatedState activated = (isMigrating ? RecordMigration.migrate(state) : state).withFormat(version);
             return Transition.done(
                     version >= Formats.V5
                             ? activated.with(activated.recoveries().withRecoverySequence())

@@ -57,7 +57,7 @@ public sealed interface RecordChange extends Change {
             return state.recordOf(server)
                     .get(expected.getClass())
                     .map(stored -> stored.equals(expected)
-                            ? forOlderNodes().applyTo(state)
+                            ? Transition.done(state.with(state.metadata().withoutTag(server, tagOf(expected))))
                             : outdated(state, server, expected))
                     .orElseGet(() -> Transition.done(state));
         }

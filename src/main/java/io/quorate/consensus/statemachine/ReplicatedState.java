@@ -10,10 +10,18 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.ServerRecord;
 import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.WritesIntent;
+import io.quorate.model.intent.WritesToRestore;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The whole replicated state, as one immutable value. It results from applying the Raft log, and is stored in
@@ -112,8 +120,66 @@ public record ReplicatedState(
 
     /** The intent that has an entry for the server, or names it as the primary. */
     public Optional<ClusterIntent> intentOf(InstanceKey server) {
-        return DerivedIntents.changing(this, recoveries.serverStatuses(), server)
-                .or(() -> clusterIntents().ofPrimary(server));
+        return clusterIntents().changing(server).or(() -> clusterIntents().ofPrimary(server));
+    }
+
+    /** Empty unless a recovery has set the server read-only as its primary. It knows only the recoveries that have ended. */
+    public Optional<WritesIntent> writesOf(InstanceKey server) {
+        return recordOf(server)
+                .get(WritesToRestore.class)
+                // Before log format 9, a reset candidate has the same tag.
+                .filter(writes -> recoveries
+                        .byUidOrNumber(Long.toString(writes.recoveryId()))
+                        .map(recovery -> recovery.failure().key().equals(server))
+                        .orElse(true))
+                .map(writes -> WritesIntent.of(
+                        server,
+                        writes,
+                        recoveries.endedAttemptsSince(server, writes.recoveryId()),
+                        recoveries.serverStatuses().findByPrimary(server),
+                        intentOf(server)));
+    }
+
+    /** The server's tags as the API shows them, with its record and the work on it as a candidate. */
+    public SortedMap<String, String> tagsOf(InstanceKey server) {
+        return ReservedTags.view(tagTextsOf(server), recordOf(server));
+    }
+
+    /** The servers that may have a tag. */
+    public SortedSet<InstanceKey> taggedServers() {
+        SortedSet<InstanceKey> servers = new TreeSet<>(metadata.storedTags().keySet());
+        servers.addAll(metadata.records().keySet());
+        clusterIntents()
+                .unfinishedServers()
+                .filter(server -> !tagTextsOf(server).isEmpty())
+                .forEach(servers::add);
+        return servers;
+    }
+
+    private SortedMap<String, String> tagTextsOf(InstanceKey server) {
+        SortedMap<String, String> stored = metadata.storedTagsOf(server);
+        return clusterIntents()
+                .entryOf(server)
+                .flatMap(entry ->
+                        recoveries.recovery(entry.recoveryUid()).flatMap(recovery -> CandidateTag.of(entry, recovery)))
+                .map(shown -> ServerMetadata.plus(
+                        stored, ReservedTags.of(shown.getClass()).name(), TagText.format(shown)))
+                .orElse(stored);
+    }
+
+    /** The servers whose annotations differ from those in the earlier state. */
+    public Set<InstanceKey> annotationsChangedSince(ReplicatedState before) {
+        Set<InstanceKey> changed = metadata.changedSince(before.metadata);
+        Set<InstanceKey> primaries = new HashSet<>();
+        MapDifference.collectChangedKeys(
+                primaries, before.clusterIntents().byPrimary(), clusterIntents().byPrimary());
+        primaries.stream()
+                .flatMap(primary ->
+                        Stream.of(before, this).flatMap(state -> state.clusterIntents().ofPrimary(primary).stream()))
+                .flatMap(intent -> intent.servers().keySet().stream())
+                .filter(server -> !tagTextsOf(server).equals(before.tagTextsOf(server)))
+                .forEach(changed::add);
+        return changed;
     }
 
     public ServerRecord recordOf(InstanceKey server) {
@@ -157,7 +223,7 @@ public record ReplicatedState(
     public Function<InstanceKey, Annotations> annotationsIn(String clusterName) {
         Optional<ClusterDowntime> clusterDowntime =
                 clusters.findByNameOrMember(clusterName).flatMap(ClusterRegistry.Entry::downtime);
-        return key -> metadata.annotationsOf(key, clusterDowntime);
+        return key -> metadata.annotationsOf(key, tagTextsOf(key), clusterDowntime);
     }
 
     ReplicatedState with(FleetState newFleet) {

@@ -20,9 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
@@ -98,13 +96,14 @@ public record ServerMetadata(
     }
 
     /** The metadata of one server, as annotations for a topology. */
-    Annotations annotationsOf(InstanceKey key, Optional<ClusterDowntime> clusterDowntime) {
+    Annotations annotationsOf(
+            InstanceKey key, SortedMap<String, String> tagTexts, Optional<ClusterDowntime> clusterDowntime) {
 
         Downtime downtime = downtimes.get(key);
         boolean mayReissueGtids = discardRecords().barsPromotionOf(key);
         if (clusterDowntime.isEmpty()
                 && !mayReissueGtids
-                && !storedTags.containsKey(key)
+                && tagTexts.isEmpty()
                 && !records.containsKey(key)
                 && downtime == null
                 && !maintenances.containsKey(key)
@@ -121,7 +120,7 @@ public record ServerMetadata(
                 Optional.ofNullable(candidates.get(key))
                         .map(Candidate::rule)
                         .or(() -> Optional.ofNullable(permanentRules.get(key))),
-                storedTagsOf(key),
+                tagTexts,
                 recordOf(key),
                 hostnameOverrides.getOrDefault(key, ""),
                 losslessEndOf(key),
@@ -132,19 +131,7 @@ public record ServerMetadata(
         return ReservedTags.addTo(storedRecordOf(server), server, storedTagsOf(server));
     }
 
-    /** The servers that have a tag or a record. */
-    public SortedSet<InstanceKey> taggedServers() {
-        SortedSet<InstanceKey> servers = new TreeSet<>(storedTags.keySet());
-        servers.addAll(records.keySet());
-        return servers;
-    }
-
-    /** The server's tags as the API shows them, with the entries of its record. */
-    public SortedMap<String, String> tagsOf(InstanceKey server) {
-        return ReservedTags.view(storedTagsOf(server), storedRecordOf(server));
-    }
-
-    private SortedMap<String, String> storedTagsOf(InstanceKey server) {
+    SortedMap<String, String> storedTagsOf(InstanceKey server) {
         return storedTags.getOrDefault(server, TreePMap.empty());
     }
 

@@ -9,7 +9,6 @@ import io.quorate.model.CommitStall;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecordEntry.WritableBeforeRestart;
@@ -24,6 +23,7 @@ import io.quorate.model.findings.FindingAction.Kind;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -294,12 +294,12 @@ final class ServerRules {
                 .flatMap(this::commandFor)
                 .or(
                         () -> server.record()
-                                .get(PendingUndo.class)
+                                .get(WritesToRestore.class)
                                 .map(
                                         undo -> Actions.showServer(
                                                 "The replica that recovery " + undo.recoveryId()
                                                         + " was promoting may be writable. Quorate restores writes if that replica answers within "
-                                                        + PendingUndo.TIME_LIMIT.toMinutes()
+                                                        + WritesToRestore.TIME_LIMIT.toMinutes()
                                                         + " minutes and has no commits of its own. Before you run set-writeable yourself, make sure that it is read-only or stopped.")))
                 .or(
                         () -> facts.statuses()

@@ -3,7 +3,6 @@ package io.quorate.model.health;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.DataError;
@@ -23,6 +22,7 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +86,7 @@ public enum Condition {
             ReconnectIntent.class,
             IsolationFence.class,
             ReplacedSource.class,
-            PendingUndo.class,
+            WritesToRestore.class,
             RetainedGtids.class);
 
     /** The columns are the constants of {@link Use}. A dash means that the condition does not matter for that use. */

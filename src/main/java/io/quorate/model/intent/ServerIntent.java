@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
  * @param interimSources the other sources that Quorate may have given the server
  * @param threads the threads that should run
  * @param channel how to create the channel if the server has none; empty if that is unknown
- * @param previous empty if the entry was derived from the records of an older log format
+ * @param previous empty if the recovery has not read the server
  */
 public record ServerIntent(
         String recoveryUid,
@@ -115,9 +116,35 @@ public record ServerIntent(
                 Optional.empty());
     }
 
+    /** For a replica of the recovery's failed server whose entry is missing. It is started only if the recovery has stopped it. */
+    public static ServerIntent ofReplica(RecoveryRecord recovery, InstanceKey key) {
+        boolean wasRunning = recovery.intent()
+                .filter(intent -> intent.stoppedReplicas().contains(key))
+                .isPresent();
+        return derived(
+                recovery.uid(),
+                recovery.kind(),
+                Optional.of(recovery.failure().key()),
+                wasRunning ? Threads.BOTH : Threads.NONE);
+    }
+
+    public static ServerIntent ofCandidate(RecoveryRecord recovery, InstanceKey key) {
+        return ofReplica(recovery, key).withRole(Role.CANDIDATE).withThreads(Threads.BOTH);
+    }
+
     /** Whether the server should return to the source that it had. */
     public boolean isRollback() {
         return wantedSource.equals(previousSource);
+    }
+
+    /** Whether this is a candidate that has not been promoted, and so belongs below another server. */
+    public boolean isCandidateToReturn() {
+        return role == Role.CANDIDATE && wantedSource.isPresent();
+    }
+
+    /** Whether this is the promoted target of a takeover, which may still replicate from the old primary. */
+    public boolean mayKeepReplacedSource() {
+        return kind == RecoveryKind.TAKEOVER && wantedSource.isEmpty() && role == Role.CANDIDATE;
     }
 
     public boolean isOfFailover() {

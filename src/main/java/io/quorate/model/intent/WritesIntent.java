@@ -1,7 +1,6 @@
 package io.quorate.model.intent;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
@@ -15,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The intent that a primary is writable again, after a failover or takeover has set it read-only without replacing it. Its
- * stored form is the primary's tag, because operators cancel it by removing that tag, and older nodes act on the tag.
+ * The intent that a primary is writable again, after a failover or takeover has set it read-only without replacing it. It
+ * joins the primary's entry with what the history shows of the attempts.
  *
  * @param attempts the ended failovers and takeovers of the primary since it was set read-only, oldest first
  * @param possibleWriters the candidates that may have been made writable
@@ -24,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record WritesIntent(
         InstanceKey primary,
-        PendingUndo tag,
+        WritesToRestore writes,
         List<RecoveryRecord> attempts,
         List<InstanceKey> possibleWriters,
         Map<InstanceKey, GtidSet> olderErrantGtids) {
@@ -35,13 +34,13 @@ public record WritesIntent(
      */
     public static WritesIntent of(
             InstanceKey primary,
-            PendingUndo tag,
+            WritesToRestore writes,
             List<RecoveryRecord> attempts,
             Stream<ServerStatus> statuses,
             Optional<ClusterIntent> cluster) {
         Stream<InstanceKey> lastCandidates = attempts.stream().flatMap(attempt -> candidateOf(attempt).stream());
         Stream<InstanceKey> fencedCandidates = statuses.filter(status ->
-                        status.role() == ServerStatus.Role.CANDIDATE && status.recoveryId() >= tag.recoveryId())
+                        status.role() == ServerStatus.Role.CANDIDATE && status.recoveryId() >= writes.recoveryId())
                 .map(ServerStatus::key);
         Map<InstanceKey, GtidSet> errant = new TreeMap<>();
         cluster.ifPresent(intent -> intent.servers()
@@ -51,7 +50,7 @@ public record WritesIntent(
                         .ifPresent(gtids -> errant.put(key, gtids))));
         return new WritesIntent(
                 primary,
-                tag,
+                writes,
                 attempts,
                 Stream.concat(lastCandidates, fencedCandidates).distinct().toList(),
                 errant);
@@ -60,7 +59,7 @@ public record WritesIntent(
     public WritesIntent withPossibleWriters(Collection<InstanceKey> added) {
         return new WritesIntent(
                 primary,
-                tag,
+                writes,
                 attempts,
                 Stream.concat(possibleWriters.stream(), added.stream())
                         .distinct()

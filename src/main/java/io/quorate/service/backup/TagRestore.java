@@ -31,13 +31,11 @@ final class TagRestore {
     }
 
     void addTags() {
-        for (InstanceKey server : plan.savedState.metadata().taggedServers()) {
+        for (InstanceKey server : plan.savedState.taggedServers()) {
             plan.savedState
-                    .metadata()
                     .tagsOf(server)
                     .forEach((name, text) -> ReservedTags.find(name)
-                            .filter(_ ->
-                                    !plan.currentState.metadata().tagsOf(server).containsKey(name))
+                            .filter(_ -> !plan.currentState.tagsOf(server).containsKey(name))
                             .flatMap(row -> restoration(server, row, text))
                             .ifPresent(change -> {
                                 plan.add(change);

@@ -114,7 +114,7 @@ final class StoredClusters {
 
     /** The server's tags, without those that Quorate sets itself. */
     SortedMap<String, String> userTags(InstanceKey server) {
-        SortedMap<String, String> tags = new TreeMap<>(state.metadata().tagsOf(server));
+        SortedMap<String, String> tags = new TreeMap<>(state.tagsOf(server));
         tags.keySet().removeIf(ReservedTags::contains);
         return tags;
     }

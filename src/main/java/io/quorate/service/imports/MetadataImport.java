@@ -169,7 +169,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.TAGS,
                 "tag " + tag.name() + " of " + key,
-                Optional.ofNullable(metadata().tagsOf(key).get(tag.name())).map(value::equals),
+                Optional.ofNullable(draft.state().tagsOf(key).get(tag.name())).map(value::equals),
                 change);
     }
 

@@ -10,7 +10,7 @@ import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.TestServers;
-import io.quorate.model.PendingUndo;
+import io.quorate.model.intent.WritesToRestore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -236,7 +236,7 @@ class RollingUpgradeIT {
                     "both servers have a pending undo",
                     () -> Stream.of(primary, candidate)
                             .allMatch(server ->
-                                    cluster.tag(server, PendingUndo.TAG).isPresent()));
+                                    cluster.tag(server, WritesToRestore.TAG).isPresent()));
 
             cluster.nodes.nodes().forEach(ClusterNode::kill);
             candidate.link().orElseThrow().restore();

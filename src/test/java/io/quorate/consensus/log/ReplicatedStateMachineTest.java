@@ -35,7 +35,6 @@ class ReplicatedStateMachineTest {
     private String appliedValue(ValidatedChange change) {
         return machine.apply(ReplicatedState.EMPTY, change.encoded(), 1, 0)
                 .state()
-                .metadata()
                 .tagsOf(DB1)
                 .getOrDefault("site", "");
     }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -136,7 +136,7 @@ class ClusterIntentsTest {
 
     @Test
     void removingItsTagCancelsTheWorkOnACandidate() {
-        apply(new MetadataChange.DeleteTag(CANDIDATE, PendingUndo.TAG));
+        apply(new MetadataChange.DeleteTag(CANDIDATE, WritesToRestore.TAG));
 
         assertThat(state.clusterIntents().unfinishedServers()).containsExactly(REPLICA);
     }

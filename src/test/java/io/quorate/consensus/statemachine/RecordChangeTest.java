@@ -31,6 +31,11 @@ class RecordChangeTest {
         return TestTags.releasedTags(DB);
     }
 
+    /** The tag {@code replaced-source} becomes an entry of the intent instead. */
+    static Stream<MetadataChange.PutTag> storedTags() {
+        return releasedTags().filter(tag -> !tag.name().equals("replaced-source"));
+    }
+
     /** Each change and each state passes through the codec, as in a log. */
     private static ReplicatedState after(Change... changes) {
         ReplicatedState state = ReplicatedState.EMPTY;
@@ -54,20 +59,20 @@ class RecordChangeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("releasedTags")
+    @MethodSource("storedTags")
     void theMigrationKeepsTheEntryAndItsTag(MetadataChange.PutTag tag) {
         ReplicatedState migrated = after(tag, MIGRATION);
 
         assertThat(migrated.metadata().storedTags()).isEmpty();
         assertThat(migrated.recordOf(DB)).isEqualTo(after(tag).recordOf(DB));
-        assertThat(migrated.metadata().tagsOf(DB)).isEqualTo(Map.of(tag.name(), tag.value()));
+        assertThat(migrated.tagsOf(DB)).isEqualTo(Map.of(tag.name(), tag.value()));
         assertThat(after(MIGRATION, tag)).isEqualTo(migrated);
         assertThat(first(migrated.recordOf(DB).entries().getFirst()).forOlderNodes())
                 .isEqualTo(tag);
     }
 
     @ParameterizedTest
-    @MethodSource("releasedTags")
+    @MethodSource("storedTags")
     void anEntryThatWasReadBeforeTheMigrationCanBeRemovedAfterIt(MetadataChange.PutTag tag) {
         Change removal = new RemoveEntry(DB, after(tag).recordOf(DB).entries().getFirst());
 
@@ -83,7 +88,7 @@ class RecordChangeTest {
         assertThat(migrated.recordOf(DB)
                         .has(ReservedTags.find(name).orElseThrow().type()))
                 .isTrue();
-        assertThat(migrated.metadata().tagsOf(DB)).isEqualTo(Map.of(name, "gap in the backup"));
+        assertThat(migrated.tagsOf(DB)).isEqualTo(Map.of(name, "gap in the backup"));
         assertThat(after(tag, MIGRATION, new MetadataChange.DeleteTag(DB, name)).metadata())
                 .isEqualTo(ServerMetadata.EMPTY);
     }
@@ -96,7 +101,7 @@ class RecordChangeTest {
                 MIGRATION);
 
         assertThat(migrated.recordOf(DB)).isEqualTo(ServerRecord.EMPTY);
-        assertThat(migrated.metadata().tagsOf(DB)).isEqualTo(Map.of("undo-pending", "ask the DBA", "role", "etl"));
+        assertThat(migrated.tagsOf(DB)).isEqualTo(Map.of("undo-pending", "ask the DBA", "role", "etl"));
     }
 
     @Test

@@ -66,8 +66,8 @@ class ServerMetadataTest {
                                 : new MetadataChange.DeleteTag(db(server), "t"));
             }
             ServerMetadata current = serverMetadata;
-            changedServers.removeIf(key ->
-                    current.annotationsOf(key, Optional.empty()).equals(before.annotationsOf(key, Optional.empty())));
+            changedServers.removeIf(key -> current.annotationsOf(key, current.storedTagsOf(key), Optional.empty())
+                    .equals(before.annotationsOf(key, before.storedTagsOf(key), Optional.empty())));
             assertThat(current.changedSince(before)).as("seed %d", seed).isEqualTo(changedServers);
         }
     }

@@ -343,7 +343,7 @@ class RestoreTest {
     }
 
     private Map<String, String> restoredTags(String host) {
-        return restoredLog.state().metadata().tagsOf(key(host));
+        return restoredLog.state().tagsOf(key(host));
     }
 
     @Test

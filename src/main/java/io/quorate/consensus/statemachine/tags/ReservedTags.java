@@ -5,7 +5,6 @@ import io.quorate.model.Annotations;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.DataError;
@@ -25,6 +24,7 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ServerRecord;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +84,7 @@ public final class ReservedTags {
             new Row("writable-before-restart", WritableBeforeRestart.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PendingSemiSync.TAG, PendingSemiSync.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row("replaced-source", ReplacedSource.class, OnRestore.DROP, OnRequest.REMOVE),
-            new Row(PendingUndo.TAG, PendingUndo.class, OnRestore.DROP, OnRequest.REMOVE),
+            new Row(WritesToRestore.TAG, WritesToRestore.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row("restart-pending", PendingRestart.class, OnRestore.DROP, OnRequest.REMOVE_AFTER_JOB),
             new Row(RepairProgress.TAG, RepairProgress.class, OnRestore.DROP, OnRequest.NOTHING),
             new Row(OriginalNetTimeout.TAG, OriginalNetTimeout.class, OnRestore.DROP, OnRequest.NOTHING),
@@ -129,7 +129,7 @@ public final class ReservedTags {
 
     /** All tags of a server, as the API shows them. */
     public static SortedMap<String, String> view(Annotations server) {
-        return view(server.storedTags(), server.record());
+        return view(server.tagTexts(), server.record());
     }
 
     /** A stored text takes precedence, because the entry of that name was read from it. */

@@ -5,7 +5,6 @@ import io.quorate.model.CommitSyncing;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.DataError;
@@ -27,6 +26,7 @@ import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.intent.WritesToRestore;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class TagText {
                 restart.gtids().map(GtidSet::toLine).orElse("");
             case PendingSemiSync pending -> formatSemiSync(pending.settings());
             case ReplacedSource replaced -> replaced.source().toString();
-            case PendingUndo undo ->
+            case WritesToRestore undo ->
                 undo.recoveryId() + " " + undo.since() + (undo.needsSemiSync() ? " semi-sync" : "");
             case PendingRestart restart -> restart.job();
             case RepairProgress progress ->
@@ -168,9 +168,9 @@ public final class TagText {
             case "writable-before-restart" -> new WritableBeforeRestart(gtids(text));
             case PendingSemiSync.TAG -> new PendingSemiSync(readSemiSync(text));
             case "replaced-source" -> new ReplacedSource(server(text));
-            case PendingUndo.TAG -> {
+            case WritesToRestore.TAG -> {
                 Matcher parts = match(UNDO, text);
-                yield new PendingUndo(
+                yield new WritesToRestore(
                         Long.parseLong(parts.group(1)), Instant.parse(parts.group(2)), parts.group(3) != null);
             }
             case "restart-pending" -> new PendingRestart(text);

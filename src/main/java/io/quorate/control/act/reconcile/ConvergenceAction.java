@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.IntentChange;
-import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -33,15 +32,14 @@ import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.StepJournal;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.RecordEntry.ReconnectIntent;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.ServerIntent.Role;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -208,7 +206,8 @@ final class ConvergenceAction {
 
     private NextAction rejoin(InstanceKey source) {
         retryDelay = REJOIN_RETRY_DELAY;
-        OperationReport report = operationRunner.apply(OperationRequest.of(new Rejoin(key, source), PendingUndo.TAG));
+        OperationReport report =
+                operationRunner.apply(OperationRequest.of(new Rejoin(key, source), WritesToRestore.TAG));
         if (report instanceof OperationReport.Refused refused) {
             return ReplicaRepair.isTemporary(refused.refusal())
                             || List.of(RefusalCode.NO_SUITABLE_SERVER, RefusalCode.WRONG_STATE)
@@ -222,7 +221,7 @@ final class ConvergenceAction {
                 : new Wait("its rejoin has failed");
     }
 
-    /** Records the result, and removes the entry with the status and the tag that announce it. */
+    /** Records the result, and removes the entry with the status that announces it. */
     private void finish(ServerIntent entry, NextAction action) {
         String message = describe(entry, action);
         Optional<ServerStatus> pending =
@@ -260,11 +259,6 @@ final class ConvergenceAction {
                         && stored.wantedSource().equals(entry.wantedSource()))
                 .ifPresent(stored -> commit(
                         new IntentChange.DropServerIntent(key, stored, action instanceof Done && entry.isRollback())));
-        if (entry.role() == Role.CANDIDATE && storedEntry().isEmpty()) {
-            RecordChange.remove(
-                            key, state().recordOf(key), entry.isOfFailover() ? PendingUndo.class : ReplacedSource.class)
-                    .ifPresent(this::commit);
-        }
     }
 
     private String describe(ServerIntent entry, NextAction action) {
@@ -294,7 +288,7 @@ final class ConvergenceAction {
     }
 
     private Optional<ServerIntent> storedEntry() {
-        return state().clusterIntents().changing(key).flatMap(intent -> intent.server(key));
+        return state().clusterIntents().entryOf(key);
     }
 
     private ReplicatedState state() {

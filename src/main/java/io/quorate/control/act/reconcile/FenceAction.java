@@ -22,11 +22,11 @@ import io.quorate.control.act.recovery.run.FenceAttempts.Failed;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -160,10 +160,10 @@ final class FenceAction {
         if (!setReadOnly(Optional.empty())) {
             return;
         }
-        if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
-            services.tasks().sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));
+        if (server.uptime().compareTo(WritesToRestore.MIN_UPTIME) < 0) {
+            services.tasks().sleep(WritesToRestore.MIN_UPTIME.minus(server.uptime()));
         }
-        PendingUndo tag = new PendingUndo(
+        WritesToRestore tag = new WritesToRestore(
                 status.recoveryId(),
                 services.tasks().instant(),
                 server.semiSync().sourceEnabled());

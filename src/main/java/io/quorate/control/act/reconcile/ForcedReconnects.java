@@ -164,8 +164,7 @@ public final class ForcedReconnects {
                         : ReplicaReconnect.Permission.of(state.recoveries(), source);
         // A recovery that has put the replica below another server for the time being may move it back at any moment.
         boolean mayBeMovedBack = state.clusterIntents()
-                .changing(replica)
-                .flatMap(intent -> intent.server(replica))
+                .entryOf(replica)
                 .filter(entry -> entry.isRollback() && entry.interimSources().contains(source))
                 .flatMap(entry -> state.recoveries().recovery(entry.recoveryUid()))
                 .filter(RecoveryRecord::isRunning)

@@ -223,7 +223,7 @@ public final class Reconciler {
         statusesOf(state).all().stream()
                 .filter(ServerStatus::isRepointPending)
                 .forEach(status -> keys.add(status.key()));
-        state.metadata().taggedServers().stream()
+        state.taggedServers().stream()
                 .filter(key -> RepairRules.UNFINISHED_WORK.stream().anyMatch(state.recordOf(key)::has))
                 .forEach(keys::add);
         return keys;

@@ -4,7 +4,6 @@ import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.ClaimGuard;
@@ -192,8 +191,7 @@ final class RepairActions {
         memory.convergence = Optional.of(action);
         Duration delay = action.attempt(repair, lease);
         ReplicatedState state = services.log().state();
-        if (DerivedIntents.changing(state, state.recoveries().serverStatuses(), repair.key())
-                .isEmpty()) {
+        if (state.clusterIntents().changing(repair.key()).isEmpty()) {
             // Without the intent, an older probe would look like a change by hand.
             probeNow.accept(Set.of(repair.key()));
         }

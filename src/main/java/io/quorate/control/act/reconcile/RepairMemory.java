@@ -7,8 +7,8 @@ import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class RepairMemory {
                     .filter(Observation::isLastCheckValid)
                     .ifPresent(probe -> probe.instance()
                             .filter(Instance::isReadOnly)
-                            .filter(server -> server.uptime().compareTo(PendingUndo.MIN_UPTIME) >= 0)
+                            .filter(server -> server.uptime().compareTo(WritesToRestore.MIN_UPTIME) >= 0)
                             .ifPresent(server -> startTimeWhenLastReadOnly =
                                     Optional.of(probe.lastChecked().orElse(now).minus(server.uptime()))));
         }

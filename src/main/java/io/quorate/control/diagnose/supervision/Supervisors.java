@@ -337,7 +337,7 @@ public final class Supervisors {
         notifiedState = state;
         requestMonitoringUpdate(state);
         if (PseudoGtidClusters.areSame(before, state)) {
-            router.serverMetadataChanged(state.metadata().changedSince(before.metadata()));
+            router.serverMetadataChanged(state.annotationsChangedSince(before));
             router.clusterMetadataChanged(state.clusters().downtimesChangedSince(before.clusters()));
         } else {
             router.allMetadataChanged();

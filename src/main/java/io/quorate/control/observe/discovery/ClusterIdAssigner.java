@@ -17,7 +17,6 @@ import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.intent.ServerIntent;
@@ -100,7 +99,10 @@ public final class ClusterIdAssigner {
                 .map(recovery -> recovery.failure().key());
         Stream<InstanceKey> attachedTargets = clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
-                .filter(member -> member.record().has(ReplacedSource.class)
+                .filter(member -> state.clusterIntents()
+                                .entryOf(member.key())
+                                .filter(ServerIntent::mayKeepReplacedSource)
+                                .isPresent()
                         || isResetCandidate(state, member)
                         || isUnseenSuccessor(state, member))
                 .map(Member::key);
@@ -127,10 +129,8 @@ public final class ClusterIdAssigner {
                         .filter(server -> server.isReadOnly() && !server.isReplica())
                         .isPresent()
                 && state.clusterIntents()
-                        .changing(member.key())
-                        .flatMap(intent -> intent.server(member.key()))
-                        .filter(entry -> entry.role() == ServerIntent.Role.CANDIDATE
-                                && entry.wantedSource().isPresent())
+                        .entryOf(member.key())
+                        .filter(ServerIntent::isCandidateToReturn)
                         .isPresent();
     }
 

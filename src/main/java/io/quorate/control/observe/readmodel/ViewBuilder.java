@@ -134,7 +134,7 @@ final class ViewBuilder {
         if (Identity.isSameObject(before, after) && Identity.isSameObject(history, after.recoveries())) {
             return names;
         }
-        Set<InstanceKey> servers = new HashSet<>(after.metadata().changedSince(before.metadata()));
+        Set<InstanceKey> servers = after.annotationsChangedSince(before);
         if (!Identity.isSameObject(history, after.recoveries())) {
             ServerStatuses previousStatuses = statuses;
             history = after.recoveries();

@@ -77,9 +77,7 @@ public final class TestTags {
     /** The tags of every server that has any. */
     public static SortedMap<InstanceKey, SortedMap<String, String>> of(ReplicatedState state) {
         SortedMap<InstanceKey, SortedMap<String, String>> all = new TreeMap<>();
-        state.metadata()
-                .taggedServers()
-                .forEach(server -> all.put(server, state.metadata().tagsOf(server)));
+        state.taggedServers().forEach(server -> all.put(server, state.tagsOf(server)));
         return all;
     }
 

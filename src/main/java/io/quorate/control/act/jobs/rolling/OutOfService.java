@@ -40,7 +40,7 @@ final class OutOfService {
     }
 
     List<InstanceKey> taggedServers() {
-        return metadata().taggedServers().stream()
+        return context.services().log().state().taggedServers().stream()
                 .filter(server -> metadata().recordOf(server).entries().contains(new PendingRestart(reason)))
                 .toList();
     }

@@ -139,7 +139,7 @@ record ErasureReader(
 
     private List<InstanceKey> recipients() {
         ReplicatedState state = services.log().state();
-        return state.metadata().taggedServers().stream()
+        return state.taggedServers().stream()
                 .filter(server -> state.recordOf(server)
                         .get(PendingCopy.class)
                         .filter(copy -> copy.isTransferring() && copy.donor().equals(erasure.server()))

@@ -356,7 +356,7 @@ final class OperationRun {
                 new OperationReport.FinishedRun(operation, ready.prediction(), report);
         new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
         returnToService.recordRejoinIfSuccessful(finishedRun);
-        returnToService.cancelPendingUndo(finishedRun);
+        returnToService.cancelUndo(finishedRun);
         returnToService.adoptReplicationChanges(finishedRun);
         notifyRoleSwap(finishedRun, probedTopology);
         return finishedRun;

@@ -13,9 +13,9 @@ import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationReport.FinishedRun;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,12 +52,18 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
     }
 
     /** A request that sets {@code read_only} on a server overrules the undo of an earlier recovery. */
-    void cancelPendingUndo(FinishedRun report) {
+    void cancelUndo(FinishedRun report) {
         if (report.isDone() && report.operation() instanceof SwitchReadOnly request) {
             log.state()
                     .recordOf(request.key())
-                    .get(PendingUndo.class)
+                    .get(WritesToRestore.class)
                     .ifPresent(undo -> tasks.await(log.propose(new RemoveEntry(request.key(), undo))));
+            log.state()
+                    .clusterIntents()
+                    .entryOf(request.key())
+                    .filter(entry -> entry.isCandidateToReturn() && entry.isOfFailover())
+                    .ifPresent(entry -> tasks.await(log.propose(
+                            new IntentChange.DropServerIntent(request.key(), entry, /* isRolledBack= */ false))));
         }
     }
 
@@ -69,8 +75,7 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
                             && !server.hasCompleted(Step.StartReplication.class));
             log.state()
                     .clusterIntents()
-                    .changing(server.key())
-                    .flatMap(intent -> intent.server(server.key()))
+                    .entryOf(server.key())
                     .filter(entry -> isOverruled)
                     .ifPresent(entry -> tasks.await(log.propose(
                                     new IntentChange.DropServerIntent(server.key(), entry, /* isRolledBack= */ false))

@@ -1,7 +1,7 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.DerivedIntents;
+import io.quorate.consensus.statemachine.IntentChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Instance;
@@ -22,7 +22,9 @@ public final class ConvergenceRule {
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
-        return DerivedIntents.changing(facts.state(), facts.statuses(), key)
+        return facts.state()
+                .clusterIntents()
+                .changing(key)
                 .map(intent -> new ServerRepair.Converge(
                         key,
                         intent,
@@ -34,7 +36,35 @@ public final class ConvergenceRule {
                         && !isLeftToOperator(facts, repair.entry())
                         && reasonToWait(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
                                 .isEmpty())
-                .map(repair -> repair);
+                .<ServerRepair>map(repair -> repair)
+                .or(() -> addMissingEntry(facts));
+    }
+
+    /** A replica that its recovery could not read has only a status. */
+    private static Optional<ServerRepair> addMissingEntry(ServerFacts facts) {
+        InstanceKey key = facts.key();
+        ReplicatedState state = facts.state();
+        ServerStatus status =
+                facts.status().filter(ServerStatus::isRepointPending).orElse(null);
+        if (status == null
+                || state.clusterIntents().changing(key).isPresent()
+                || !state.fleet().known().contains(key)) {
+            return Optional.empty();
+        }
+        return state.recoveries()
+                .recovery(status.recoveryUid())
+                .filter(recovery -> !recovery.isRunning())
+                .map(recovery -> {
+                    InstanceKey source = (recovery.kind().replacesPrimary()
+                                            && !status.primary().equals(status.failed()))
+                                    || recovery.isPlanned()
+                            ? status.primary()
+                            : recovery.successor().orElse(status.failed());
+                    ServerIntent entry = ServerIntent.ofReplica(recovery, key)
+                            .withInterimSources(recovery.failure().replicas())
+                            .withWantedSource(Optional.of(source));
+                    return new ServerRepair.Commit(new IntentChange.AddServerIntent(source, key, entry));
+                });
     }
 
     /**
@@ -92,8 +122,8 @@ public final class ConvergenceRule {
             ServerRepair.Converge repair, ReplicatedState state, boolean isBeingMoved, Instant now) {
         InstanceKey key = repair.key();
         ServerIntent entry = repair.entry();
-        if (DerivedIntents.changing(state, state.recoveries().serverStatuses(), key)
-                .flatMap(intent -> intent.server(key))
+        if (state.clusterIntents()
+                .entryOf(key)
                 .filter(current -> current.recoveryUid().equals(entry.recoveryUid())
                         && current.wantedSource().equals(entry.wantedSource()))
                 .isEmpty()) {

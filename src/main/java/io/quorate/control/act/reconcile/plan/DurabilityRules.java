@@ -1,7 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -179,8 +178,7 @@ public final class DurabilityRules {
                 || facts.reachableInstance(facts.key())
                         .filter(Instance::isReplica)
                         .isEmpty()
-                || DerivedIntents.changing(facts.state(), facts.statuses(), facts.key())
-                        .isPresent()) {
+                || facts.state().clusterIntents().changing(facts.key()).isPresent()) {
             return false;
         }
         Instant lastRecoveryEnd = facts.state().recoveries().involving(facts.key()).stream()

@@ -4,7 +4,6 @@ import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.ServerStatuses;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Role;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -47,7 +46,7 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         }
         // The target of an unfinished takeover still has this server as its source. The convergence tells that from a
         // change by hand.
-        if (state.recordOf(status.primary()).has(ReplacedSource.class) || isTargetStillToBeDisconnected(state)) {
+        if (isTargetStillToBeDisconnected(state)) {
             return false;
         }
         boolean successorKeepsChannel = !failoverResetsReplication || status.role() == Role.CO_PRIMARY;
@@ -59,11 +58,9 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
                 .isPresent();
     }
 
-    /** The proposal of the target's tag can be lost, whereas its intent comes with the promotion. */
     private boolean isTargetStillToBeDisconnected(ReplicatedState state) {
         return state.clusterIntents()
-                .changing(status.primary())
-                .flatMap(intent -> intent.server(status.primary()))
+                .entryOf(status.primary())
                 .filter(entry -> !entry.isOfFailover() && entry.wantedSource().isEmpty())
                 .isPresent();
     }

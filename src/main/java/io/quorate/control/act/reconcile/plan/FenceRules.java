@@ -1,13 +1,11 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -15,6 +13,7 @@ import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -138,8 +137,9 @@ public final class FenceRules {
 
     /** The candidate's replicas must answer too, because they may hold writes that it has lost in a restart. */
     private boolean isUnusedAfterReset(Instance candidate, Instance oldPrimary) {
-        boolean isToReturn = DerivedIntents.changing(facts.state(), facts.statuses(), candidate.key())
-                .flatMap(intent -> intent.server(candidate.key()))
+        boolean isToReturn = facts.state()
+                .clusterIntents()
+                .entryOf(candidate.key())
                 .filter(entry -> entry.wantedSource().equals(Optional.of(oldPrimary.key())))
                 .isPresent();
         GtidSet held = oldPrimary.gtid().executed().orElse(null);
@@ -170,7 +170,7 @@ public final class FenceRules {
         // Fencing both servers would keep the failover from being undone when the candidate returns.
         boolean isWaitingForCandidate = server.isReadOnly()
                 && facts.statuses().isFenced(status.primary())
-                && facts.record().has(PendingUndo.class);
+                && facts.record().has(WritesToRestore.class);
         Optional<ServerStatus> candidateFence =
                 facts.statuses().of(status.primary()).filter(ServerStatus::isFenced);
         return mayBeReplaced && isWaitingForCandidate

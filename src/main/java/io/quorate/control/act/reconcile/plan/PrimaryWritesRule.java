@@ -1,7 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
@@ -14,11 +13,11 @@ import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.WritesIntent;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,12 +44,11 @@ final class PrimaryWritesRule {
         this.intent = intent;
         this.primary = intent.primary();
         this.attempts = intent.attempts();
-        this.removeTag = facts.removal(PendingUndo.class);
+        this.removeTag = facts.removal(WritesToRestore.class);
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
-        return DerivedIntents.writesOf(facts.state(), facts.statuses(), facts.key())
-                .flatMap(intent -> new PrimaryWritesRule(facts, intent).nextRepair());
+        return facts.state().writesOf(facts.key()).flatMap(intent -> new PrimaryWritesRule(facts, intent).nextRepair());
     }
 
     private Optional<ServerRepair> nextRepair() {
@@ -65,14 +63,14 @@ final class PrimaryWritesRule {
             return Optional.empty();
         }
         boolean hasRestarted = Restarts.mayHaveStartedAfter(
-                facts.latestValidObservation().orElseThrow(), intent.tag().since());
+                facts.latestValidObservation().orElseThrow(), intent.writes().since());
         boolean isLeftToRestartRules = hasRestarted && !mayCompleteFailover() && !isTargetWritable();
         if (isLeftToRestartRules && !isTargetInDoubt()) {
             return Optional.of(removeTag);
         }
         if (server.isReplica() || !server.isReadOnly()) {
             return Optional.of(
-                    new ServerRepair.AfterGracePeriod(intent.tag().toString(), LATE_STATEMENT_PERIOD, removeTag));
+                    new ServerRepair.AfterGracePeriod(intent.writes().toString(), LATE_STATEMENT_PERIOD, removeTag));
         }
         if (isLeftToRestartRules
                 || isGivenUp()
@@ -125,7 +123,7 @@ final class PrimaryWritesRule {
                 .filter(attempt -> attempt.isPlanned() && !attempt.wasAbandoned())
                 .count();
         return takeovers > MAX_RESUMPTIONS
-                || !facts.now().isBefore(attempts.get(0).ended().orElseThrow().plus(PendingUndo.TIME_LIMIT));
+                || !facts.now().isBefore(attempts.get(0).ended().orElseThrow().plus(WritesToRestore.TIME_LIMIT));
     }
 
     /**
@@ -141,24 +139,24 @@ final class PrimaryWritesRule {
     private ServerRepair reopen() {
         Operation operation = new Reopen(intent);
         String message = "Made " + primary + " writable again after a failed promotion in recovery "
-                + intent.tag().recoveryId();
+                + intent.writes().recoveryId();
         return new ServerRepair.RunOperation(
                 operation,
-                PendingUndo.TAG,
+                WritesToRestore.TAG,
                 RETRY_DELAY,
                 new ServerRepair.LogMessages(
                         message,
                         /* logsSuccessAsWarning= */ true,
                         "Cannot " + operation.describe() + " yet",
                         "Failed to " + operation.describe() + "; retrying"),
-                Optional.of(new ServerRepair.FinishUndo(primary, intent.tag(), message)));
+                Optional.of(new ServerRepair.FinishUndo(primary, intent.writes(), message)));
     }
 
     private boolean isAvailable(InstanceKey server) {
         return probedSinceLastAttempt(server).isPresent()
                 && facts.clusters().topologyOf(server).isPresent()
                 && !ServerFacts.isInMaintenance(facts.state(), server, facts.now())
-                && !facts.hasDowntimeSince(server, intent.tag().since());
+                && !facts.hasDowntimeSince(server, intent.writes().since());
     }
 
     private Optional<Instance> probedSinceLastAttempt(InstanceKey server) {

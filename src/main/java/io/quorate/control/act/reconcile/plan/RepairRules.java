@@ -1,13 +1,12 @@
 package io.quorate.control.act.reconcile.plan;
 
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecordEntry.ReconnectIntent;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RelaxedSyncing;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,8 +27,7 @@ public final class RepairRules {
             RelaxedSyncing.class,
             IsolationFence.class,
             PendingSemiSync.class,
-            PendingUndo.class,
-            ReplacedSource.class);
+            WritesToRestore.class);
 
     /** The event that causes a rule to be evaluated. */
     public enum Trigger {

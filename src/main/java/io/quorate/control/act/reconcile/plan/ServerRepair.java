@@ -5,7 +5,6 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecoveryRecord;
@@ -16,6 +15,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -134,7 +134,7 @@ public sealed interface ServerRepair {
     record ResumeRecovery(RecoveryRecord recovery, Duration retryDelay) implements ServerRepair {}
 
     /** Records a finished undo in the timeline, and removes its entry. */
-    record FinishUndo(InstanceKey server, PendingUndo undo, String message) implements ServerRepair {}
+    record FinishUndo(InstanceKey server, WritesToRestore undo, String message) implements ServerRepair {}
 
     /**
      * Runs an operation, which locks the server, probes it again and gives way to recoveries.

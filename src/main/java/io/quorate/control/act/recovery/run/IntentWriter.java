@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
 import io.quorate.consensus.log.ReplicatedLog;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.model.Instance;
@@ -9,13 +8,16 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.RequiredGtids;
 import io.quorate.model.intent.ServerIntent;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,11 +74,48 @@ public final class IntentWriter {
         // The entries of a recovery that has ended may have been dropped since.
         request.predecessor()
                 .filter(recovery -> ofPredecessor.isEmpty() || !recovery.isRunning())
-                .ifPresent(
-                        recovery -> inherit(DerivedIntents.of(recovery, primary, request.topology()), entry -> true));
+                .ifPresent(recovery -> inherit(rebuild(recovery, primary, request.topology()), entry -> true));
         ofPredecessor.ifPresent(
                 stored -> inherit(stored, entry -> entry.recoveryUid().equals(stored.recoveryUid())));
         inherit(earlier, entry -> entry.isOfFailover() && entry.kind() == kind && entry.isRollback());
+    }
+
+    /** The intent of a recovery before any promotion, as far as its record shows that. */
+    private static ClusterIntent rebuild(RecoveryRecord recovery, InstanceKey primary, Topology topology) {
+        ClusterIntent intent = ClusterIntent.empty(primary, recovery.uid());
+        RecoveryRecord.RecoveryIntent recorded = recovery.intent().orElse(null);
+        if (recorded == null) {
+            return intent;
+        }
+        List<InstanceKey> interimSources =
+                recovery.isPlanned() ? recorded.successor().stream().toList() : recorded.stoppedReplicas();
+        for (InstanceKey key : recovery.isPlanned() ? recovery.failure().replicas() : recorded.stoppedReplicas()) {
+            intent = intent.with(key, ServerIntent.ofReplica(recovery, key).withInterimSources(interimSources));
+        }
+        InstanceKey candidate = recorded.successor().orElse(null);
+        if (candidate == null) {
+            return intent;
+        }
+        // MariaDB always has GTIDs, but its replicas may still use binlog coordinates.
+        Optional<ServerIntent.Channel> channel = topology.member(candidate)
+                .flatMap(Member::channel)
+                .or(() -> topology.members().stream()
+                        .flatMap(member -> member.channel().stream())
+                        .min(Comparator.comparing(ReplicationChannel::usesGtid)))
+                .map(ServerIntent.Channel::of);
+        intent = intent.with(
+                candidate,
+                ServerIntent.ofCandidate(recovery, candidate)
+                        .withInterimSources(interimSources)
+                        .withChannel(channel));
+        return recovery.isPlanned()
+                ? intent.with(
+                        primary,
+                        ServerIntent.derived(
+                                        recovery.uid(), recovery.kind(), Optional.empty(), ServerIntent.Threads.BOTH)
+                                .withRole(ServerIntent.Role.PRIMARY)
+                                .withChannel(channel))
+                : intent;
     }
 
     private void inherit(ClusterIntent source, Predicate<ServerIntent> filter) {

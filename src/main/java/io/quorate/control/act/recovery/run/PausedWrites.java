@@ -1,7 +1,6 @@
 package io.quorate.control.act.recovery.run;
 
 import io.quorate.base.concurrent.Deadline;
-import io.quorate.consensus.statemachine.DerivedIntents;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
@@ -12,14 +11,13 @@ import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.converge.NextAction;
 import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
-import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.WritesIntent;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -30,7 +28,7 @@ import java.util.function.Supplier;
 
 /**
  * The writes that a failover or takeover has stopped on its primary. Every rollback restores them here. If that fails,
- * its tag records a {@link WritesIntent}, and the reconciler continues.
+ * the primary keeps its {@link WritesToRestore}, and the reconciler continues.
  */
 public record PausedWrites(RecoveryContext context) {
 
@@ -61,12 +59,14 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     /**
-     * @param plan empty if the primary was read-only before
+     * A takeover removes the entry itself, because a late statement can set the primary read-only again.
+     *
+     * @param plan empty if there are no writes to restore
      * @param retryTime how long to repeat a failed attempt, unless a failover waits to replace the primary
      */
     public Result restore(Plan plan, WriteRequirements required, StepGuard guard, Duration retryTime) {
         if (plan.isEmpty()) {
-            return left(" was read-only before the takeover, and is not made writable");
+            return left(" is left as it is, because the takeover has no writes to restore");
         }
         if (history().serverStatuses().isFenced(primary())) {
             return left(
@@ -83,11 +83,16 @@ public record PausedWrites(RecoveryContext context) {
             WriteGate gate = WriteGate.requiring(() -> required);
             PlanReport report = context.run(plan, guard, gate);
             if (report.failures().isEmpty()) {
-                cancel();
+                if (!context.request().isTakeover()) {
+                    cancel();
+                }
                 return new Result(/* isRestored= */ true, primary() + " is writable again", Optional.empty());
             }
             if (gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent()) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
+                if (context.request().isTakeover() && required.otherWriters().isEmpty()) {
+                    cancel();
+                }
                 return left(" has restarted, and is not made writable; check it, and run set-writeable");
             }
             if (gate.refusedFor(WriteGate.Cause.NO_SEMI_SYNC).isPresent()) {
@@ -107,11 +112,11 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     /**
-     * Makes the reconciler's attempt at once. If that is not safe yet, the primary keeps its tag.
+     * Makes the reconciler's attempt at once. If that is not safe yet, the primary keeps its entry.
      *
-     * @return empty if the primary has no tag, is fenced or is writable
+     * @return empty if the primary has no entry, is fenced or is writable
      */
-    public Optional<Result> restoreIfTagged(Topology knownTopology, Collection<InstanceKey> possibleWriters) {
+    public Optional<Result> restoreIfRecorded(Topology knownTopology, Collection<InstanceKey> possibleWriters) {
         WritesIntent intent = intent().map(derived -> derived.withPossibleWriters(possibleWriters))
                 .orElse(null);
         if (intent == null || history().serverStatuses().isFenced(primary())) {
@@ -153,7 +158,7 @@ public record PausedWrites(RecoveryContext context) {
     public Optional<String> obstacleToResumption(Function<List<InstanceKey>, Topology> probe) {
         WritesIntent intent = intent().orElse(null);
         if (intent == null) {
-            return Optional.of("the tag " + PendingUndo.TAG + " has been removed");
+            return Optional.of("the tag " + WritesToRestore.TAG + " has been removed");
         }
         NextAction action = new PrimaryWrites(intent, planContext(probe.apply(intent.servers()))).next();
         if (action instanceof NextAction.Resume) {
@@ -175,55 +180,64 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     /**
-     * Leaves the rest to the reconciler. The tag of an earlier attempt is kept, so that the time limit does not begin again.
+     * Leaves the rest to the reconciler. The entry of an earlier attempt is kept, so that the time limit does not begin again.
      *
      * @return the advice for the operator
      */
     public String defer() {
-        RecoveryRequest request = context.request();
-        if (TakeoverEvidence.wasPrimaryReadOnly(request.failure()) || context.mustStop()) {
-            return "Check both servers, and run set-writeable on one of them if neither is writable";
+        if (ofPrimary().isEmpty()) {
+            commit(context.firstAttemptAt(), /* needsSemiSync= */ false).ifPresent(context::record);
         }
-        if (ofPrimary().isEmpty()
-                || (request.isTakeover() && request.predecessor().isEmpty())) {
-            commit(primary(), context.firstAttemptAt(), /* needsSemiSync= */ false)
-                    .ifPresent(context::record);
-        }
-        return describeWait();
+        return advice();
+    }
+
+    /** What follows if the primary stays read-only. */
+    public String advice() {
+        return ofPrimary().isPresent()
+                ? describeWait()
+                : "Check both servers, and run set-writeable on one of them if neither is writable";
+    }
+
+    /** Whether this takeover, or an earlier attempt at it, has recorded that the primary must get its writes back. */
+    public boolean isRecorded() {
+        return ofPrimary()
+                .flatMap(writes -> history().byUidOrNumber(Long.toString(writes.recoveryId())))
+                .filter(recovery -> recovery.failure().equals(context.request().failure()))
+                .isPresent();
     }
 
     private String describeWait() {
-        return "Quorate keeps checking for " + PendingUndo.TIME_LIMIT.toMinutes() + " minutes, and restores writes once"
+        return "Quorate keeps checking for " + WritesToRestore.TIME_LIMIT.toMinutes()
+                + " minutes, and restores writes once"
                 + " the servers' answers show that to be safe. To choose the primary yourself, run set-read-only on "
                 + primary() + " to end these checks, compare the servers, and run set-writeable on one of them";
     }
 
-    /** The old primary's committed tag, which an earlier recovery may have set. */
-    private Optional<PendingUndo> ofPrimary() {
-        return context.services().log().state().recordOf(primary()).get(PendingUndo.class);
+    /** The old primary's committed entry, which an earlier recovery may have set. */
+    private Optional<WritesToRestore> ofPrimary() {
+        return context.services().log().state().recordOf(primary()).get(WritesToRestore.class);
     }
 
-    /** Tags the server, and waits for the commit. Returns the reason if that fails. */
-    public Optional<String> commit(InstanceKey server, Instant since, boolean needsSemiSync) {
+    /** Records the writes to restore, and waits for the commit. Returns the reason if that fails. */
+    public Optional<String> commit(Instant since, boolean needsSemiSync) {
         RecoveryRecord own = history().recovery(context.request().uid()).orElseThrow();
         // Only the record of an interrupted attempt may still name the candidate that it has opened.
-        boolean hasLostCandidate = server.equals(primary())
-                && !own.isPlanned()
+        boolean hasLostCandidate = !own.isPlanned()
                 && own.intent().flatMap(RecoveryIntent::successor).isEmpty();
         long id = (hasLostCandidate ? history().attemptsUpTo(own).get(0) : own).id();
         return context.tasks()
-                .await(context.records().put(server, new PendingUndo(id, since, needsSemiSync)))
+                .await(context.records().put(primary(), new WritesToRestore(id, since, needsSemiSync)))
                 .objection();
     }
 
-    /** Removes the primary's tag. Does not wait for the commit. */
+    /** Removes the primary's entry. Does not wait for the commit. */
     public void cancel() {
-        context.records().remove(primary(), PendingUndo.class);
+        context.records().remove(primary(), WritesToRestore.class);
     }
 
     private Optional<WritesIntent> intent() {
         ReplicatedState state = context.services().log().state();
-        return DerivedIntents.writesOf(state, state.recoveries().serverStatuses(), primary());
+        return state.writesOf(primary());
     }
 
     private InstanceKey primary() {

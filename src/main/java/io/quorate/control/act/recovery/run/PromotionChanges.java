@@ -25,9 +25,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry.PendingSemiSync;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerRecord;
 import io.quorate.model.gtid.GtidSet;
@@ -35,6 +33,7 @@ import io.quorate.model.health.ObservedDeath;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.RequiredGtids;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,7 +155,7 @@ public final class PromotionChanges {
         ServerRecord former = state.recordOf(formerPrimary);
         former.get(PendingSemiSync.class)
                 .ifPresent(pending -> changes.add(RecordChange.put(successor, state.recordOf(successor), pending)));
-        Stream.of(PendingSemiSync.class, PendingUndo.class, ReplacedSource.class)
+        Stream.of(PendingSemiSync.class, WritesToRestore.class)
                 .flatMap(type -> RecordChange.remove(formerPrimary, former, type).stream())
                 .forEach(changes::add);
         String domain = request.failure().clusterDomain();

@@ -16,10 +16,10 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.Topology;
+import io.quorate.model.intent.WritesToRestore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -240,7 +240,7 @@ public final class IsolationGuard {
         services.tasks().execute(() -> {
             try (ServerGateway server = services.gateways().withTimeout(key, PING_TIMEOUT)) {
                 Duration age = Duration.between(begun.at(), services.tasks().instant());
-                if (begun.equals(interruptedFences.get(key)) && age.compareTo(PendingUndo.TIME_LIMIT) < 0) {
+                if (begun.equals(interruptedFences.get(key)) && age.compareTo(WritesToRestore.TIME_LIMIT) < 0) {
                     if (server.readStatus().isReadOnly() && server.uptime().compareTo(age) >= 0) {
                         recordFence(server, begun);
                     } else if (age.compareTo(FenceAttempts.READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {

@@ -60,7 +60,7 @@ public final class PrimaryWrites {
 
     public static WriteRequirements requirements(WritesIntent intent, Topology probedTopology) {
         return WriteRequirements.asProbed(probedTopology, intent.primary())
-                .notRestartedSince(intent.tag().since())
+                .notRestartedSince(intent.writes().since())
                 .withOtherWriters(intent.possibleWriters(), WriteRequirements.Proof.READ_ONLY);
     }
 
@@ -256,7 +256,7 @@ public final class PrimaryWrites {
     private boolean hasRestarted(InstanceKey key) {
         return Restarts.mayHaveStartedAfter(
                 planContext.member(key).orElseThrow().observation(),
-                intent.tag().since());
+                intent.writes().since());
     }
 
     /** A commit that waits for semi-sync is not among the executed GTIDs yet. */
@@ -288,7 +288,7 @@ public final class PrimaryWrites {
 
     /** A failover that has promoted its candidate disables the old primary's semi-sync, and may be interrupted before it records that. */
     private boolean needsSemiSync() {
-        return intent.tag().needsSemiSync()
+        return intent.writes().needsSemiSync()
                 || (intent.promotions().stream().anyMatch(promotion -> !promotion.isPlanned())
                         && planContext
                                 .member(primary)

@@ -5,13 +5,13 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ServerIntent;
+import io.quorate.model.intent.WritesToRestore;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -74,8 +74,13 @@ record ReplacedServerCheck(
     /** Until a takeover's target has lost its source, the old primary looks like a co-primary. The target needs no promotion. */
     private Optional<Check> checkRealCoPrimary() {
         return topology.replicasOf(failure.key()).stream()
-                .filter(target ->
-                        kind == RecoveryKind.CO_PRIMARY && target.record().has(ReplacedSource.class))
+                .filter(target -> kind == RecoveryKind.CO_PRIMARY
+                        && gateState
+                                .intentOf()
+                                .apply(target.key())
+                                .flatMap(intent -> intent.server(target.key()))
+                                .filter(ServerIntent::mayKeepReplacedSource)
+                                .isPresent())
                 .findFirst()
                 .map(target -> Check.fail(
                         Gate.REPLACED,
@@ -90,8 +95,8 @@ record ReplacedServerCheck(
             return Optional.empty();
         }
         long firstUndecidedId = failedMember()
-                .flatMap(primary -> primary.record().get(PendingUndo.class))
-                .map(PendingUndo::recoveryId)
+                .flatMap(primary -> primary.record().get(WritesToRestore.class))
+                .map(WritesToRestore::recoveryId)
                 .orElse(Long.MAX_VALUE);
         return gateState.recoveries().stream()
                 .filter(r -> r.isPlanned()

@@ -4,16 +4,14 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.RecordChange.PutEntry;
+import io.quorate.consensus.statemachine.RecordMigration;
 import io.quorate.consensus.statemachine.RecoveryChange.AbandonRecovery;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.consensus.statemachine.RecoveryHistory;
-import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecoveryRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -171,6 +168,7 @@ public final class InterruptedRecoveries {
                     recovery.id(),
                     recovery.failure().key());
         }
+        RecordMigration.writesToRestore(log.state(), recovery).ifPresent(log::propose);
         Duration elapsed = Duration.between(firstSeenAt.getOrDefault(recovery.uid(), now), now);
         if (recovery.isImported()) {
             if (elapsed.compareTo(ABANDON_IMPORTED_AFTER) >= 0) {
@@ -195,23 +193,7 @@ public final class InterruptedRecoveries {
     private void abandon(RecoveryRecord recovery, List<String> steps, Instant now) {
         AbandonRecovery change = Abandonment.of(recovery, now);
         LOG.warn("Recovery {} was interrupted and will not be resumed: {}", recovery.id(), change.reason());
-        if (recovery.isPlanned()
-                && recovery.intent().isPresent()
-                && !hasPendingUndo(recovery)
-                && !TakeoverEvidence.wasPrimaryReadOnly(recovery.failure())) {
-            RecoveryRecord first =
-                    log.state().recoveries().attemptsUpTo(recovery).get(0);
-            var _ = log.propose(new PutEntry(
-                    recovery.failure().key(),
-                    Optional.empty(),
-                    new PendingUndo(first.id(), first.startedAt(), /* needsSemiSync= */ false)));
-        }
         proposeEnd(recovery, steps, change, now);
-    }
-
-    /** An earlier tag stays, so that its time limit does not begin again. */
-    private boolean hasPendingUndo(RecoveryRecord takeover) {
-        return log.state().recordOf(takeover.failure().key()).has(PendingUndo.class);
     }
 
     private void runOrSkipHooks(RecoveryRecord recovery, Instant now) {

@@ -37,18 +37,12 @@ final class CandidateSteps {
 
     /** Runs the other steps of the promotion. */
     boolean reset(ChosenCandidate candidate, List<Step> steps) throws FailoverAborted {
-        boolean isFirstReset = state.resetCandidates.add(candidate.key());
+
         if (steps.isEmpty()) {
             return true;
         }
         PlanReport report = context.run(promotion(candidate, steps));
-        if (!adoptStartByHand(candidate, report)) {
-            return evaluateReport(candidate, report);
-        }
-        if (isFirstReset) {
-            state.resetCandidates.remove(candidate.key());
-        }
-        return false;
+        return !adoptStartByHand(candidate, report) && evaluateReport(candidate, report);
     }
 
     private static Plan promotion(ChosenCandidate candidate, List<Step> steps) {

@@ -90,7 +90,7 @@ final class EarlierCandidates {
         if (key == null) {
             return Optional.empty();
         }
-        state.resetCandidates.add(key);
+
         Instance server = probe(key).orElse(null);
         if (server == null) {
             dropUnreachable(key);

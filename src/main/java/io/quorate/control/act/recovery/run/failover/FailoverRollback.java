@@ -30,9 +30,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
             state.progress.lostReplicas().remove(primary);
         }
         Optional<String> interruption = converge(isReplaced).or(() -> livePrimary.restoreWrites(aborted.undo(), phase));
-        if (interruption.isEmpty()) {
-            state.tagResetCandidates();
-        }
+
         return new ProcedureResult(
                 isReplaced
                         ? state.progress.failureResult(
@@ -75,7 +73,7 @@ record FailoverRollback(RecoveryContext context, FailoverState state, LivePrimar
                         .filter(isLostSuccessor.negate())
                         .toList());
         result.errors().forEach(state::recordError);
-        state.resetCandidates.retainAll(result.waiting().keySet());
+
         if (result.isComplete()
                 && !isReplaced
                 && !hasDiscardedRelayLogs

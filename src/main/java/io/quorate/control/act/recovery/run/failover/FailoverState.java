@@ -8,7 +8,6 @@ import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.FencingSteps;
 import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
-import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -65,9 +64,6 @@ final class FailoverState {
 
     /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
-
-    /** The candidates whose replication may have been reset. */
-    final Set<InstanceKey> resetCandidates = new TreeSet<>();
 
     /** The candidates that were abandoned and may have been made writable. */
     final Set<InstanceKey> fencedCandidates = new TreeSet<>();
@@ -205,14 +201,6 @@ final class FailoverState {
                         .filter(change -> !(isPublished && change instanceof RecoveryChange.PublishSuccessor))
                         .toList());
         context.intent().promote(successor);
-        resetCandidates.remove(successor);
-    }
-
-    /** Leaves it to the reconciler to attach the candidates that were given up. */
-    void tagResetCandidates() {
-        resetCandidates.forEach(candidate -> new PausedWrites(context)
-                .commit(candidate, context.startedAt(), /* needsSemiSync= */ false)
-                .ifPresent(context::record));
     }
 
     /** Adds the reason to the recovery's errors and to its timeline. */

@@ -20,7 +20,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.PendingUndo;
 import io.quorate.model.RecordEntry.IntactRestart;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
@@ -28,6 +27,7 @@ import io.quorate.model.ServerIdentity;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -106,8 +106,9 @@ final class LivePrimary {
         Optional<Instance> probed = isForced ? context.probes().probe(primary.key(), PROBE_TIMEOUT) : Optional.empty();
         Optional<Duration> uptime =
                 probed.filter(server -> !server.isReadOnly()).map(Instance::uptime);
-        if (uptime.filter(time -> time.compareTo(PendingUndo.MIN_UPTIME) < 0).isPresent()) {
-            context.tasks().sleep(PendingUndo.MIN_UPTIME.minus(uptime.get()));
+        if (uptime.filter(time -> time.compareTo(WritesToRestore.MIN_UPTIME) < 0)
+                .isPresent()) {
+            context.tasks().sleep(WritesToRestore.MIN_UPTIME.minus(uptime.get()));
             startedAt = context.tasks().instant();
             probed = context.probes().probe(primary.key(), PROBE_TIMEOUT);
         }
@@ -117,7 +118,7 @@ final class LivePrimary {
                         .isPresent();
         boolean isReachable = probed.isPresent() || primary.isLastCheckValid();
         if (wasWritable && isReachable) {
-            recordPendingUndo(failure, startedAt);
+            recordWritesToRestore(failure, startedAt);
         }
         PlanReport report = context.run(readOnlyPlan());
         if (report.guardRejection().isPresent()) {
@@ -130,7 +131,7 @@ final class LivePrimary {
                     .filter(status -> !status.isReadOnly())
                     .map(status -> context.tasks().instant());
             if (wasWritable && !isReachable) {
-                recordPendingUndo(failure, startedAt);
+                recordWritesToRestore(failure, startedAt);
             }
 
         } else if (cannotCommit) {
@@ -187,9 +188,8 @@ final class LivePrimary {
                         + " could not be set read-only and may still accept writes: " + steps.describeState()));
     }
 
-    private void recordPendingUndo(PrimaryFailure failure, Instant since) throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(
-                new PausedWrites(context).commit(failure.failed(), since, /* needsSemiSync= */ false));
+    private void recordWritesToRestore(PrimaryFailure failure, Instant since) throws FailoverAborted {
+        FailoverAborted.throwIfInterrupted(new PausedWrites(context).commit(since, /* needsSemiSync= */ false));
     }
 
     private void stopWritesWithoutReadOnly(PrimaryFailure failure) throws FailoverAborted {
@@ -254,14 +254,14 @@ final class LivePrimary {
         Instance closed = closedByPredecessor().orElse(null);
         if (closed != null) {
             state.hasPrimaryReturnedLate = true;
-            return recordClosure(writes, closed).or(() -> restoreTaggedPrimary(writes));
+            return recordClosure(writes, closed).or(() -> restoreRecordedWrites(writes));
         }
         if (!undo.restoresWrites() && !state.hasPrimaryReturnedLate) {
             return Optional.empty();
         }
         return restoreFaultyPrimary(writes)
                 .or(() -> state.hasPrimaryReturnedLate ? recordLateReturn(writes) : recordWritableRestart(writes))
-                .or(() -> restoreTaggedPrimary(writes));
+                .or(() -> restoreRecordedWrites(writes));
     }
 
     /** The primary, if an interrupted attempt may have set it read-only on its return. That attempt has left no record of it. */
@@ -292,9 +292,7 @@ final class LivePrimary {
                 && !context.policy().durability().isManaged()
                 && topology.replicasOf(closed.key()).stream()
                         .anyMatch(replica -> SemiSyncCluster.semiSync(replica).replicaEnabled());
-        return isSemiSyncUnknown
-                ? Optional.empty()
-                : writes.commit(closed.key(), context.firstAttemptAt(), needsSemiSync);
+        return isSemiSyncUnknown ? Optional.empty() : writes.commit(context.firstAttemptAt(), needsSemiSync);
     }
 
     /** Needs no probe, which a primary that cannot commit or refuses clients may not answer. */
@@ -328,7 +326,7 @@ final class LivePrimary {
         Instant since = state.primaryWritableAt
                 .flatMap(writableAt -> afterWritableRestart(before, seenAt, writableAt))
                 .orElse(seenAt);
-        return writes.commit(primary.key(), since, before.semiSync().sourceEnabled());
+        return writes.commit(since, before.semiSync().sourceEnabled());
     }
 
     /** The tag of a forced failover can predate the process that the failover has set read-only. */
@@ -344,8 +342,7 @@ final class LivePrimary {
         return state.primaryWritableAt
                 .flatMap(writableAt ->
                         afterWritableRestart(before, last.lastSeen().get(), writableAt))
-                .flatMap(since ->
-                        writes.commit(before.key(), since, before.semiSync().sourceEnabled()));
+                .flatMap(since -> writes.commit(since, before.semiSync().sourceEnabled()));
     }
 
     /**
@@ -364,22 +361,23 @@ final class LivePrimary {
                 .flatMap(replica -> replica.instance().flatMap(LostTransactions::receivedGtids).stream())
                 .anyMatch(received ->
                         LostTransactions.missingAtStart(server, received).isPresent());
-        if (startedAt.plus(PendingUndo.MIN_UPTIME).isBefore(seenAt)
+        if (startedAt.plus(WritesToRestore.MIN_UPTIME).isBefore(seenAt)
                 || startedAt.isAfter(writableAt.plusSeconds(1))
                 || hasLostTransactions) {
             return Optional.empty();
         }
-        if (server.uptime().compareTo(PendingUndo.MIN_UPTIME) < 0) {
-            tasks.sleep(PendingUndo.MIN_UPTIME.minus(server.uptime()));
+        if (server.uptime().compareTo(WritesToRestore.MIN_UPTIME) < 0) {
+            tasks.sleep(WritesToRestore.MIN_UPTIME.minus(server.uptime()));
         }
         return Optional.of(tasks.instant());
     }
 
-    private Optional<String> restoreTaggedPrimary(PausedWrites writes) {
+    private Optional<String> restoreRecordedWrites(PausedWrites writes) {
         if (!request.primaryMayBeRunning() && !state.hasPrimaryReturnedLate) {
             return Optional.empty();
         }
-        Optional<PausedWrites.Result> result = writes.restoreIfTagged(state.failure.topology(), state.fencedCandidates);
+        Optional<PausedWrites.Result> result =
+                writes.restoreIfRecorded(state.failure.topology(), state.fencedCandidates);
         result.map(PausedWrites.Result::description).ifPresent(state::recordError);
         return result.flatMap(PausedWrites.Result::interruption);
     }

@@ -389,7 +389,7 @@ public final class PrimaryFailover implements Procedure {
         indirectReplicas.addToIntent(candidate.key());
         indirectReplicas.addUnseenMovesToIntent();
         ProcedureResult repointResult = new Repointing(context, planner, state, candidate).run();
-        state.tagResetCandidates();
+
         LossReport losses = new LossReport(context, state.failure, candidate);
         losses.add(Certainty.KNOWN, tasks.await(unmeasuredServerCheck));
         losses.add(Certainty.KNOWN, unmeasured.checkAgain(state.startedByHand));

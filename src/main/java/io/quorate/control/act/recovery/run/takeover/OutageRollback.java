@@ -71,8 +71,11 @@ final class OutageRollback {
         String state = result.description()
                 + (result.isRestored() ? " after " + outageDeadline.elapsed().toMillis() + " ms" : "");
         context.record(state);
-        if (kind == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING) {
-            repeatAfterPendingStatement(required);
+        boolean isRestored = kind == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING
+                ? repeatAfterPendingStatement(required)
+                : result.isRestored();
+        if (isRestored) {
+            new PausedWrites(context).cancel();
         }
         return reason + "; " + state;
     }
@@ -120,8 +123,10 @@ final class OutageRollback {
      * Makes the primary writable once more, after the pending statement that sets it read-only has ended. The server
      * abandons that statement at the time limit, but the statement may succeed just before. The wait happens within the
      * takeover, because once the takeover has ended, another recovery may set the server read-only on purpose.
+     *
+     * @return whether the primary is writable
      */
-    private void repeatAfterPendingStatement(WriteRequirements required) {
+    private boolean repeatAfterPendingStatement(WriteRequirements required) {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
         if (wait.isNegative() || context.sleepUnlessPreempted(wait)) {
             PausedWrites.Result result =
@@ -129,7 +134,9 @@ final class OutageRollback {
             if (!result.isRestored()) {
                 progress.addError(result.description());
             }
+            return result.isRestored();
         }
+        return false;
     }
 
     private void addErrors(PlanReport report) {

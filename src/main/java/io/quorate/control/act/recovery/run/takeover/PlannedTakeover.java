@@ -209,7 +209,7 @@ final class PlannedTakeover implements Procedure {
     }
 
     /**
-     * Stores the target and the replicas to be moved in the Raft log, so that the next leader can finish or roll back
+     * Stores the target, the replicas to be moved and the writes to restore in the Raft log, so that the next leader can finish or roll back
      * the takeover if this node dies.
      */
     private void storeIntent() throws TakeoverAborted {
@@ -238,6 +238,9 @@ final class PlannedTakeover implements Procedure {
         plan.replicasMovedBeforeSwitch()
                 .forEach(key -> intent.update(key, entry -> entry.withInterimSources(List.of(plan.target()))));
         intent.proposePromotion(plan.pausedReplicas(), plan.target());
+        if (!plan.restoreWrites().isEmpty()) {
+            abortIfInterrupted(new PausedWrites(context).commit(context.startedAt(), /* needsSemiSync= */ false));
+        }
         abortIfInterrupted(intent.awaitCommit());
         abortIfInterrupted(new AcknowledgerStore(context).commit(plan.semiSyncRoles()));
     }
@@ -474,7 +477,7 @@ final class PlannedTakeover implements Procedure {
             return runner.interrupted(reason);
         }
         if (aborted.kind() == TakeoverAborted.Kind.TARGET_MAY_BE_WRITABLE) {
-            return new ProcedureResult(failed(reason + ". " + new PausedWrites(context).defer()), Optional.empty());
+            return new ProcedureResult(failed(reason + ". " + new PausedWrites(context).advice()), Optional.empty());
         }
         if (writeOutage != null) {
             reason = new OutageRollback(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
@@ -482,6 +485,8 @@ final class PlannedTakeover implements Procedure {
                 return runner.interrupted(reason);
             }
             reason = "the takeover was rolled back: " + reason;
+        } else if (!plan.restoreWrites().isEmpty()) {
+            new PausedWrites(context).cancel();
         }
         releaseProxies();
         if (hasDisabledEvents) {

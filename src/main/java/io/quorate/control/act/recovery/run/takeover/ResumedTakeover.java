@@ -10,7 +10,6 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion.Verdict;
-import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
@@ -28,7 +27,6 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
-import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -182,7 +180,7 @@ public final class ResumedTakeover implements Procedure {
             return runner.interrupted(storeError.get());
         }
         Topology servers = probeUntilTargetAnswers();
-        keepStoppedIfUnknown(servers, intent);
+
         TakeoverConvergence convergence = new TakeoverConvergence(context, runner, target(), () -> servers);
         Verdict verdict = promotion(servers).verdict();
         if (verdict == Verdict.NOT_PROMOTED) {
@@ -194,9 +192,10 @@ public final class ResumedTakeover implements Procedure {
             }
         }
         convergence.startReplicas();
+        PausedWrites writes = new PausedWrites(context);
         return new ProcedureResult(
                 failed("cannot determine whether " + target() + " is writable, so " + primary() + " is left unchanged. "
-                        + new PausedWrites(context).defer()),
+                        + (verdict == Verdict.PROMOTED ? writes.defer() : writes.advice())),
                 runner.interruption());
     }
 
@@ -246,12 +245,15 @@ public final class ResumedTakeover implements Procedure {
         context.record(target() + " is read-only: " + primary() + " stays the primary");
         PausedWrites writes = new PausedWrites(context);
         PausedWrites.Result restore = writes.restore(
-                TakeoverEvidence.wasPrimaryReadOnly(interruptedRecord.failure())
-                        ? Plan.EMPTY
-                        : setReadOnly(/* readOnly= */ false, "Make " + primary() + " writable again"),
+                writes.isRecorded()
+                        ? setReadOnly(/* readOnly= */ false, "Make " + primary() + " writable again")
+                        : Plan.EMPTY,
                 writes.requirements(context.firstAttemptAt(), List.of(target())),
                 context.guard(),
                 OutageRollback.RETRY_TIMEOUT);
+        if (restore.isRestored()) {
+            writes.cancel();
+        }
         boolean isComplete = convergence.rollBack();
         PlanReport report = runner.runAndReport(enableEvents(servers, primary()));
         String state = restore.description()
@@ -329,20 +331,5 @@ public final class ResumedTakeover implements Procedure {
                                 .clusters()
                                 .findByName(name)
                                 .isPresent());
-    }
-
-    /** The first releases also listed the replicas that an operator had stopped. */
-    private void keepStoppedIfUnknown(Topology servers, RecoveryIntent recorded) {
-        for (InstanceKey key : recorded.stoppedReplicas()) {
-            if (TakeoverEvidence.isFromOlderRelease(interruptedRecord.failure())
-                    && reachable(servers, key).filter(Instance::isReplicating).isEmpty()) {
-                context.intent().update(key, entry -> entry.withThreads(ServerIntent.Threads.NONE));
-                runner.progress()
-                        .addError(
-                                key
-                                        + " is not started: an older Quorate version began the takeover, and did not record whether it was running; run start-replica on it if it should replicate");
-            }
-        }
-        context.intent().proposeAdditions();
     }
 }

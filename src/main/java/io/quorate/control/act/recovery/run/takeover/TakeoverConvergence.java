@@ -18,7 +18,6 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -94,10 +93,7 @@ final class TakeoverConvergence {
                 && report.guardRejection().isEmpty()) {
             context.intent().settle(List.of(target));
         }
-        if (!converge(target::equals).isComplete()) {
-            context.records()
-                    .put(target, new ReplacedSource(context.request().failure().key()));
-        }
+        converge(target::equals);
     }
 
     /** Whether a step of {@link #disconnectTarget} has failed on the old primary. */

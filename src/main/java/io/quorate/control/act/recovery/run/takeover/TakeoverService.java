@@ -10,7 +10,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.run.OperationServices;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverCommand;
-import io.quorate.control.act.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.RecoveryOutcome;
@@ -24,6 +23,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
+import io.quorate.model.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,7 +97,10 @@ public final class TakeoverService {
                         plan.primary(),
                         currentTopology,
                         description,
-                        TakeoverEvidence.of(plan.pair().oldPrimary())),
+                        List.of(
+                                plan.pair().oldPrimary().isReadOnly()
+                                        ? WriteOutage.PRIMARY_WAS_READ_ONLY
+                                        : "the primary was writable before the takeover")),
                 RecoveryKind.TAKEOVER,
                 currentTopology,
                 Optional.of(plan.target()),

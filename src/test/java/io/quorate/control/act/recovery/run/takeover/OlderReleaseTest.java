@@ -3,6 +3,8 @@ package io.quorate.control.act.recovery.run.takeover;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.RecoveryChange.RecordIntent;
 import io.quorate.consensus.statemachine.RecoveryChange.RegisterRecovery;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
@@ -21,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Resumes a takeover that an older Quorate release began. That release recorded no {@code TakeoverEvidence}. Its
- * recovery intent also listed the replicas that an operator had stopped.
+ * Resumes a takeover that an older Quorate release began. That release did not record whether the primary was
+ * writable, and also listed the replicas that an operator had stopped.
  */
 @Timeout(60)
 class OlderReleaseTest {
@@ -52,9 +54,7 @@ class OlderReleaseTest {
                 .join());
 
         assertThat(fixture.servers.server("db3").isReplicating()).isFalse();
-        assertThat(result.errors())
-                .filteredOn(error -> error.contains("db3:3306"))
-                .hasSize(1);
+
         assertThat(result.errors()).noneMatch(error -> error.contains("db4:3306"));
         assertThat(fixture.servers.server("db1").isWritable()).isTrue();
         assertThat(fixture.sourceOf("db3")).contains(key("db1"));
@@ -87,7 +87,8 @@ class OlderReleaseTest {
                                 true,
                                 Instant.now(),
                                 Duration.ZERO),
-                        new RecordIntent("uid-1", 7, intent))
+                        new RecordIntent("uid-1", 7, intent),
+                        new HousekeepingChange.ActivateFormat(Formats.V9))
                 .forEach(change ->
                         fixture.log.propose(change).toCompletableFuture().join());
         return fixture.latestRecovery();

@@ -1,17 +1,17 @@
-package io.quorate.model;
+package io.quorate.model.intent;
 
+import io.quorate.model.RecordEntry;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A change that must be undone if a promotion fails. On the primary, the change is
- * {@code read_only}. On a candidate, it is the reset of its replication.
+ * A failover or takeover sets this primary read-only, and its writes must resume unless another server replaces it.
  *
- * @param recoveryId the recovery that made the change
+ * @param recoveryId the recovery that has set it read-only
  * @param since a time before the change. A primary that has restarted since then may lack commits or settings
  * @param needsSemiSync whether the recovery may also have disabled the primary's semi-sync
  */
-public record PendingUndo(long recoveryId, Instant since, boolean needsSemiSync) implements RecordEntry {
+public record WritesToRestore(long recoveryId, Instant since, boolean needsSemiSync) implements RecordEntry {
 
     public static final String TAG = "undo-pending";
 
