@@ -15,6 +15,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.audit.Audit;
 import io.quorate.consensus.audit.AuditTrail;
 import io.quorate.consensus.log.Leadership;
+import io.quorate.consensus.log.peer.PeerChannel;
 import io.quorate.control.act.recovery.plan.readiness.Survival;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -39,6 +40,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
 import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.PeerNode;
 import io.quorate.service.Services;
 import io.quorate.service.api.v2.ReadinessDocument;
 import io.quorate.service.api.v2.ReadinessDocument.ReadinessSummary;
@@ -77,6 +79,7 @@ public final class SimNode {
     private final SimProbers probers;
     private final LiveReadModel readModel;
     private final Policies policies;
+    private final Optional<Peers> peers;
     private final ControlPlane controlPlane;
     private final Services services;
 
@@ -94,7 +97,7 @@ public final class SimNode {
         ConfiguredPolicy configuredPolicy = new ConfiguredPolicy(configuration, configuration.explicitKeyNames(), name);
         this.policies =
                 new ReplicatedPolicies(() -> configuredPolicy, () -> log.state().clusters());
-        Optional<Peers> peers = startVoting(environment);
+        this.peers = startVoting(environment);
         RecoveryServices recoveryServices = new RecoveryServices(
                 name,
                 log,
@@ -105,7 +108,7 @@ public final class SimNode {
                 tasks,
                 tasks,
                 new RecoveryActivity((phase, duration) -> {}),
-                failure -> peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
+                failure -> this.peers.flatMap(votingPeers -> votingPeers.objectionToFailure(failure)),
                 AuditTrail.of(
                         AuditSettingsMapper.settings(configuration),
                         log,
@@ -192,6 +195,10 @@ public final class SimNode {
     }
 
     private void observe(Observation result) {
+        peers.map(Peers::probeSharing).ifPresent(sharing -> {
+            sharing.assignRole(result, /* isSource= */ false);
+            sharing.onProbed(result);
+        });
         controlPlane.observe(result);
     }
 
@@ -207,13 +214,22 @@ public final class SimNode {
             return Optional.empty();
         }
         var settings = PeerSettingsMapper.settings(environment.configuration());
-        Peers peers = new Peers(environment.peers().join(name, tasks), new Voter(), () -> settings, Audit.NONE, tasks);
+        PeerChannel channel = environment.peers().join(name, tasks);
+        Peers peers = new Peers(channel, new Voter(environment.raft(), channel), () -> settings, Audit.NONE, tasks);
         peers.registerHandlers();
         tasks.every(Peers.TICK_INTERVAL, peers::tick);
         return Optional.of(peers);
     }
 
     private final class Voter implements Peers.Host {
+        private final SimRaft raft;
+        private final PeerChannel channel;
+
+        Voter(SimRaft raft, PeerChannel channel) {
+            this.raft = raft;
+            this.channel = channel;
+        }
+
         @Override
         public Leadership leadership() {
             return log.leadership();
@@ -231,7 +247,15 @@ public final class SimNode {
 
         @Override
         public boolean yieldLeadership() {
-            return false;
+            boolean isIdle = log.state().recoveries().running().isEmpty();
+            if (isIdle) {
+                raft.transferTo(channel.nodes().stream()
+                        .filter(node -> node.isActive() && !node.id().equals(name))
+                        .map(PeerNode::id)
+                        .findFirst()
+                        .orElse(name));
+            }
+            return isIdle;
         }
     }
 

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -39,6 +41,7 @@ final class LocalProbes implements ProbeSharing {
 
     private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> failingServers = ConcurrentHashMap.newKeySet();
+    private final Map<InstanceKey, InstanceKey> sources = new ConcurrentHashMap<>();
     private volatile ProbePlan plan = ProbePlan.ALL_NODES_PROBE_ALL;
     private volatile Instant mostServersReachableAt;
 
@@ -53,6 +56,9 @@ final class LocalProbes implements ProbeSharing {
         String dataCenter = server.instance()
                 .map(instance -> instance.location().dataCenter())
                 .orElse("");
+        sources.compute(
+                server.key(),
+                (_, _) -> server.instance().flatMap(Instance::upstream).orElse(null));
         ProbePlan currentPlan = plan;
         Assignment assignment = assignments.get(server.key());
         if (assignment == null || !assignment.isFor(currentPlan, dataCenter, isSource)) {
@@ -91,6 +97,7 @@ final class LocalProbes implements ProbeSharing {
     @Override
     public void forget(InstanceKey server) {
         assignments.remove(server);
+        sources.remove(server);
         assignedServers.remove(server);
         failingServers.remove(server);
         feed.remove(server);
@@ -131,6 +138,18 @@ final class LocalProbes implements ProbeSharing {
      */
     Set<InstanceKey> unreachableServers() {
         return isShared ? failingServers : Set.of();
+    }
+
+    /** Each replica with its source. */
+    SortedMap<InstanceKey, InstanceKey> failingReplicasOfFailingSources() {
+        SortedMap<InstanceKey, InstanceKey> links = new TreeMap<>();
+        for (InstanceKey replica : failingServers) {
+            InstanceKey source = sources.get(replica);
+            if (source != null && failingServers.contains(source)) {
+                links.put(replica, source);
+            }
+        }
+        return links;
     }
 
     int knownServerCount() {

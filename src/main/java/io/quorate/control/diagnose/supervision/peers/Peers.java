@@ -47,7 +47,7 @@ public final class Peers {
     private static final int MAX_TALLIES_IN_STATUS = 200;
 
     /**
-     * The minimum time between two leadership transfers by a node that cannot reach most servers. A node that is
+     * The minimum time between two leadership transfers by a node that cannot reach its servers. A node that is
      * configured as the preferred leader takes leadership back, so without this limit the transfers would never stop.
      */
     private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofMinutes(5);
@@ -92,6 +92,7 @@ public final class Peers {
     private final NodeStatuses statuses;
     private final Voting voting;
     private final LeaderReachability leaderReachability;
+    private final UnreachedReplicas unreachedReplicas;
     private final ProbePlanner planner = new ProbePlanner();
     private volatile Set<String> impairedNodes = Set.of();
     private List<String> warnings = List.of();
@@ -106,6 +107,7 @@ public final class Peers {
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
         this.results = new ResultReader(channel, host::acceptPeerResult, host.resultExecutor(), clock);
         this.leaderReachability = new LeaderReachability(channel, probes);
+        this.unreachedReplicas = new UnreachedReplicas(channel, host, probes);
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
         this.voting = new Voting(channel, settings, host::leadership, () -> impairedNodes, audit, clock);
@@ -198,11 +200,25 @@ public final class Peers {
                     new TreeSet<>(plan.dataCenters().keySet()));
         }
         probes.setPlan(plan);
-        boolean shouldYield = impairedNodes.contains(channel.self())
-                && (settings.get().isVotingEnabled() || probes.isShared())
-                && now.isAfter(lastTransferAt.plus(MIN_TRANSFER_INTERVAL));
-        if (shouldYield && host.yieldLeadership()) {
-            LOG.warn("Transferring leadership: this node cannot reach most servers, and other nodes can");
+        if (!settings.get().isVotingEnabled() && !probes.isShared()) {
+            return;
+        }
+        if (impairedNodes.contains(channel.self())) {
+            yieldLeadership("most servers");
+        }
+        unreachedReplicas.isNextReachedByOthers(nodes).thenAccept(isReached -> {
+            if (isReached) {
+                yieldLeadership("a replica of a failed source");
+            }
+        });
+    }
+
+    private synchronized void yieldLeadership(String unreachedServers) {
+        Instant now = clock.instant();
+        if (now.isAfter(lastTransferAt.plus(MIN_TRANSFER_INTERVAL))
+                && host.leadership().isLeader()
+                && host.yieldLeadership()) {
+            LOG.warn("Transferring leadership: this node cannot reach {}, and other nodes can", unreachedServers);
             lastTransferAt = now;
         }
     }
