@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -101,6 +102,22 @@ public record ReplicationChannel(
      */
     public boolean wouldPurgeRelayLogs() {
         return gtidMode == Positioning.MARIADB_GTID && !sqlThread.isRunning();
+    }
+
+    /**
+     * Whether this stopped MariaDB channel has relay logs that Quorate applies before it starts only the SQL thread. It applies them
+     * by coordinates. With several GTID domains, parallel workers may have committed transactions beyond those coordinates. A change
+     * of the channel deletes the relay logs and makes the coordinates equal, but keeps {@code Gtid_IO_Pos}.
+     */
+    public boolean hasRecoverableRelayLogs(GtidSet executed) {
+        return wouldPurgeRelayLogs()
+                && ioThread == ThreadState.STOPPED
+                && !isSqlThreadUpToDate()
+                && configuredDelay.isZero()
+                && (!sqlError.isPresent() || sqlError.isLockConflict())
+                && retrievedGtids.orElse(null) instanceof MariaDbGtidSet retrieved
+                && !executed.contains(retrieved)
+                && retrieved.domainIds().size() == 1;
     }
 
     public boolean isReplicating() {

@@ -171,7 +171,7 @@ class AcknowledgingReplicaTest {
     /** MariaDB discards the relay logs when a thread starts while both are stopped. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFailoverIsRefusedIfTheOnlyCopyIsInTheRelayLogsOfAStoppedReplica(boolean stopsDuringFailover) {
+    void aFailoverIsRefusedOnlyIfAStoppedReplicaLosesTheOnlyCopyWithItsRelayLogs(boolean stopsDuringFailover) {
         Simulation.run(sim -> {
             sim.setFlavor(Flavor.MARIADB);
             sim.addCluster("db1", "db2", "db3");
@@ -196,8 +196,8 @@ class AcknowledgingReplicaTest {
 
             assertThat(sim.recoveries())
                     .isNotEmpty()
-                    .allMatch(recovery -> recovery.successor().isEmpty());
-            assertThat(sim.server("db2").hasReceived(write)).isEqualTo(!stopsDuringFailover);
+                    .allMatch(recovery -> recovery.successor().isEmpty() == stopsDuringFailover);
+            assertThat(sim.server("db2").hasRowOf(write)).isEqualTo(!stopsDuringFailover);
         });
     }
 
@@ -251,7 +251,7 @@ class AcknowledgingReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
-    void theRelayLogsOfAStoppedReplicaAreKeptWithoutADeclaredDurability(
+    void theRelayLogsOfAStoppedDelayedReplicaAreKeptWithoutADeclaredDurability(
             boolean hasSemiSync, boolean isStoppedByOperator) {
         Simulation.run(sim -> {
             sim.setFlavor(Flavor.MARIADB);
@@ -261,6 +261,7 @@ class AcknowledgingReplicaTest {
                 List.of("db2", "db3").forEach(host -> sim.server(host).enableSemiSyncReplica());
             }
             sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.server("db2").setSqlDelay(Duration.ofSeconds(1));
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
             Write write = writeOnlyToRelayLogs(sim);
@@ -279,19 +280,20 @@ class AcknowledgingReplicaTest {
     }
 
     @Test
-    void aFailoverIsUnsuccessfulIfItsOnlyCandidateLosesItsRelayLogs() {
+    void aStoppedCandidateAppliesItsRelayLogsBeforeItsPromotion() {
         Simulation.run(sim -> {
             sim.setFlavor(Flavor.MARIADB);
             sim.addCluster("db1", "db2", "db3");
             sim.start();
             sim.setPromotionRule("db3", PromotionRule.MUST_NOT);
-            writeOnlyToRelayLogs(sim);
+            Write write = writeOnlyToRelayLogs(sim);
 
             sim.faults().kill("db1");
 
             RecoveryRecord.Result result = sim.awaitRecovery().result().orElseThrow();
             assertThat(result.successor()).contains(sim.key("db2"));
-            assertThat(result.isSuccessful()).isFalse();
+            assertThat(result.isSuccessful()).isTrue();
+            assertThat(sim.server("db2").hasRowOf(write)).isTrue();
         });
     }
 

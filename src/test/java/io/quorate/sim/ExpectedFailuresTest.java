@@ -3,7 +3,6 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
@@ -60,55 +59,6 @@ class ExpectedFailuresTest {
 
             assertThat(sim.server("db2").hasRowOf(reused)).isFalse();
             assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
-        });
-    }
-
-    @Test
-    void aStoppedMariaDbReplicaStillNeedsAPersonIfOnlyItsRelayLogsHoldASecondCopy() {
-        Simulation.run(sim -> {
-            RepairScript script = new RepairScript(sim, Flavor.MARIADB, "db2");
-            sim.server("db2").enableSemiSyncReplica();
-            sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
-
-            ReplicationRepairTest.startWithUnappliedRelayLogs(sim, script);
-
-            assertThat(sim.waitUntil(sim.server("db2")::isReplicating, Duration.ofMinutes(1)))
-                    .isFalse();
-        });
-    }
-
-    @Test
-    void aReplicaThatOnlyFollowersReachIsStillNotPromoted() {
-        Simulation.run(sim -> {
-            sim.addCluster("db1", "db2");
-            sim.start();
-            sim.faults().beginOutage("db2", Faults.Outage.CUT_FROM_LEADER);
-
-            sim.faults().kill("db1");
-
-            assertThat(sim.waitUntil(sim.server("db2")::isWritable, Duration.ofMinutes(1)))
-                    .isFalse();
-        });
-    }
-
-    @Test
-    void aFailoverStillLeavesACommitInTheRelayLogsOfAStoppedMariaDbReplica() {
-        RoleChangeScript.run(Flavor.MARIADB, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2", "db3");
-            script.start();
-            sim.server("db3").stopReplication(ReplicationThreads.SQL);
-            sim.faults().delayReceiver("db2", Duration.ofSeconds(1));
-            Write write = script.commit("db1");
-            sim.await(
-                    "the commit in the relay logs of db3",
-                    () -> sim.server("db3").hasReceived(write));
-            sim.faults().stopReplica("db3");
-
-            sim.faults().kill("db1");
-
-            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
-            assertThat(sim.server("db2").hasRowOf(write)).isFalse();
         });
     }
 

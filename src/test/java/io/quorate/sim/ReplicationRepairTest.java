@@ -332,17 +332,23 @@ class ReplicationRepairTest {
     }
 
     @Test
-    void mariaDbKeepsTheOnlyOtherCopyOfAcknowledgedCommits() {
+    void mariaDbAppliesTheOnlyOtherCopyOfAcknowledgedCommitsBeforeItReconnects() {
         Simulation.run(sim -> {
             RepairScript script = new RepairScript(sim, Flavor.MARIADB, "db2");
             sim.server("db2").enableSemiSyncReplica();
             sim.server("db1").enableSemiSyncSource(Duration.ofDays(1));
             startWithUnappliedRelayLogs(sim, script);
+            SimServer replica = sim.server("db2");
+            Set<Long> held = replica.heldWrites();
+            assertThat(replica.rows().values()).hasSizeLessThan(held.size());
 
-            script.awaitState("db2", State.FAILED);
-            sim.sleep(LONG_WAIT);
+            sim.await("the I/O thread to connect", () -> {
+                assertThat(replica.heldWrites()).containsAll(held);
+                return replica.isReplicating();
+            });
 
-            assertThat(script.changesOf("db2")).isEmpty();
+            script.awaitRepaired("db2");
+            sim.settle();
         });
     }
 

@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
@@ -24,6 +25,9 @@ import java.util.function.BooleanSupplier;
  */
 public interface ServerWriter extends ServerGateway {
 
+    /** Shorter than the timeout of a step. */
+    Duration RELAY_LOG_WAIT = Duration.ofSeconds(20);
+
     /** Has the session admitted now, which saves the first change a round trip. */
     default void admit() throws ServerException {}
 
@@ -41,6 +45,11 @@ public interface ServerWriter extends ServerGateway {
     /** Stops the given threads of the channel. Stopping a stopped thread is not an error. */
     void stopReplication(String channel, ReplicationThreads threads) throws ServerException;
 
+    /**
+     * On MariaDB with GTIDs, a start deletes the relay logs if both threads are stopped. A start of only the SQL thread first applies
+     * the {@linkplain ReplicationChannel#hasRecoverableRelayLogs recoverable} ones of a server with one source. If that takes longer
+     * than {@link #RELAY_LOG_WAIT}, the thread goes on and the channel no longer uses GTIDs.
+     */
     void startReplication(String channel, ReplicationThreads threads) throws ServerException;
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.sim.server;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
@@ -145,6 +146,41 @@ final class Channel {
         }
         if (threads != ReplicationThreads.IO) {
             applier.start(stopCoordinates);
+        }
+    }
+
+    boolean hasRecoverableRelayLogs() {
+        return server.secondSource.isEmpty()
+                && server.view
+                        .status()
+                        .channel("")
+                        .filter(channel -> channel.hasRecoverableRelayLogs(server.storage.executed()))
+                        .isPresent();
+    }
+
+    /** The compound statement with which the JDBC gateway applies the relay logs of a stopped MariaDB channel. */
+    void applyRelayLogs(StatementExecution execution) {
+        if (!isStopped()) {
+            execution.complete(() -> start(ReplicationThreads.SQL, null));
+            return;
+        }
+        positioning = Positioning.FILE_AND_POSITION;
+        executedCoordinates = readCoordinates;
+        applier.start(null);
+        finishApplying(execution, server.incarnation(), server.now() + ServerWriter.RELAY_LOG_WAIT.toNanos());
+    }
+
+    private void finishApplying(StatementExecution execution, int incarnation, long deadline) {
+        if (server.incarnation() != incarnation) {
+            return;
+        }
+        if (relayLog.isEmpty() && receiver.isStopped()) {
+            applier.stop(() -> positioning = Positioning.MARIADB_GTID);
+            execution.succeed();
+        } else if (relayLog.isEmpty() || server.now() >= deadline) {
+            execution.succeed();
+        } else {
+            server.schedule(Duration.ofMillis(5).toNanos(), () -> finishApplying(execution, incarnation, deadline));
         }
     }
 

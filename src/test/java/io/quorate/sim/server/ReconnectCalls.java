@@ -95,6 +95,15 @@ final class ReconnectCalls {
     }
 
     void start(ReplicationThreads threads) throws ServerException {
+        if (threads == ReplicationThreads.SQL
+                && connection
+                        .peek(server -> server.channel.hasRecoverableRelayLogs())
+                        .orElse(false)) {
+            connection.executeBlocking(
+                    Statement.Kind.START_REPLICATION,
+                    "apply the relay logs without GTIDs",
+                    (server, execution) -> server.channel.runWhenIdle(() -> server.channel.applyRelayLogs(execution)));
+        }
         connection.executeOnChannel(
                 Statement.Kind.START_REPLICATION,
                 "START REPLICA" + threadClause(threads),

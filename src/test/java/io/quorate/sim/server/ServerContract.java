@@ -233,12 +233,33 @@ abstract class ServerContract {
     }
 
     @Test
-    void mariaDbDeletesTheRelayLogWhenAThreadStartsWhileBothAreStopped() throws ServerException {
+    void startingOnlyTheSqlThreadOfAStoppedReplicaAppliesTheRelayLog() throws ServerException {
+        leaveRowInRelayLog(2);
+        replicaA.stopReplication("", IO);
+        GtidSet committed = executedGtids(primary);
+        servers.kill(PRIMARY_INDEX);
+
+        replicaA.startReplication("", SQL);
+
+        softly.assertThat(replicaA.awaitExecuted(committed, SECOND)).isTrue();
+        softly.assertThat(servers.rows(REPLICA_A_INDEX)).containsExactlyInAnyOrder(1L, 2L);
+        softly.assertThat(channel(replicaA).usesGtid()).isTrue();
+        softly.assertThat(channel(replicaA).sqlThread()).isEqualTo(ThreadState.RUNNING);
+        softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.STOPPED);
+        replicaA.stopReplication("", BOTH);
+        replicaA.changeSource("", gtidSourceChange(REPLICA_B_INDEX));
+        replicaA.startReplication("", BOTH);
+        awaitConnected(replicaA);
+    }
+
+    @Test
+    void mariaDbDeletesTheRelayLogWhenBothThreadsStartTogether() throws ServerException {
         leaveRowInRelayLog(2);
         replicaA.stopReplication("", IO);
         softly.assertThat(channel(replicaA).retrievedGtids()).contains(executedGtids(primary));
+        servers.kill(PRIMARY_INDEX);
 
-        replicaA.startReplication("", SQL);
+        replicaA.startReplication("", BOTH);
 
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
         softly.assertThat(servers.rows(REPLICA_A_INDEX).contains(2L)).isEqualTo(!isMariaDb());

@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.sql.CallDeadline;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlText;
@@ -81,7 +82,13 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
 
     @Override
     public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
-        call(callTimeout, connection -> commands.start(connection, channel, threads));
+        call(callTimeout, connection -> {
+            if (threads == ReplicationThreads.SQL) {
+                new StoppedRelayLogs(this::readStatus, commands, channel)
+                        .applyIfRecoverable(connection, CallDeadline.shorter(RELAY_LOG_WAIT, callTimeout.dividedBy(2)));
+            }
+            return commands.start(connection, channel, threads);
+        });
     }
 
     @Override

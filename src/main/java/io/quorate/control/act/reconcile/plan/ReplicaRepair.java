@@ -30,6 +30,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.health.SemiSyncVerdict;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -252,7 +253,8 @@ public record ReplicaRepair(
         return stopped.threads().equals(Optional.of(Threads.BOTH))
                 ? workingPrimary
                         .check(server -> checkHasRetrieved(server, replica))
-                        .check(server -> checkNotOnlyAcknowledger(topology, replica))
+                        .check(server -> checkNotOnlyAcknowledger(topology, replica)
+                                .filter(_ -> !hasRecoverableRelayLogs(replica)))
                         .refusal()
                 : workingPrimary.refusal();
     }
@@ -309,6 +311,13 @@ public record ReplicaRepair(
                 : Optional.of(lasting(reason + "; the primary has them, so start-replica fetches them again"));
     }
 
+    private static boolean hasRecoverableRelayLogs(Instance replica) {
+        return replica.gtid()
+                .executed()
+                .filter(replica.channel().orElseThrow()::hasRecoverableRelayLogs)
+                .isPresent();
+    }
+
     private static boolean canBeRestarted(Instance server) {
         if (!server.isReplica()) {
             return false;
@@ -355,17 +364,20 @@ public record ReplicaRepair(
         return Refusal.of(RefusalCode.CANNOT_REPLICATE, reason);
     }
 
-    /** Starts only the stopped threads, and leaves semi-sync as it is. */
+    /** Starts only the stopped threads, and leaves semi-sync as it is. MariaDB keeps its relay logs if the SQL thread starts first. */
     private PlanningResult.Ready planRestart(Replica replica, PlanContext context) {
         String channel = replica.channel().name();
-        Step start = new Step.StartReplication(
-                key, channel, StoppedThreads.of(replica.instance()).threads().orElseThrow());
-        return SingleServerPlans.ready(
-                "Restart replication on " + key,
-                key,
-                start,
-                Step.AwaitReplicating.withSettleTime(
-                        key, channel, context.policy().replicaTimeout()));
+        List<Step> steps = new ArrayList<>();
+        if (hasRecoverableRelayLogs(replica.instance())
+                && checkNotOnlyAcknowledger(context.topology(), replica.instance())
+                        .isPresent()) {
+            steps.add(new Step.StartReplication(key, channel, Threads.SQL));
+        }
+        steps.add(new Step.StartReplication(
+                key, channel, StoppedThreads.of(replica.instance()).threads().orElseThrow()));
+        steps.add(Step.AwaitReplicating.withSettleTime(
+                key, channel, context.policy().replicaTimeout()));
+        return SingleServerPlans.ready("Restart replication on " + key, key, steps, List.of());
     }
 
     /** Setting the same source while both threads are stopped discards the relay logs. */

@@ -2,6 +2,7 @@ package io.quorate.control.act.recovery.plan.failover;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -134,8 +135,8 @@ record Candidate(
     }
 
     /**
-     * The GTIDs in the relay logs. Empty on MariaDB if the SQL thread was stopped without an error, because MariaDB
-     * discards the relay logs when GTID replication starts with both threads stopped. If the SQL thread stopped with an
+     * The GTIDs in the relay logs. Empty if MariaDB would discard them when its SQL thread, which was stopped
+     * without an error, starts again. If the SQL thread stopped with an
      * error, the GTIDs count as received, on both MariaDB and MySQL, although other replicas cannot copy those
      * transactions.
      */
@@ -144,15 +145,16 @@ record Candidate(
     }
 
     private boolean discardsRelayLogsOnStart() {
-        return instance.version().isMariaDb()
-                && !channel.sqlThread().isRunning()
-                && !channel.sqlError().isPresent();
+        boolean isRecoverable = member.observation().multiSource().isEmpty()
+                && !ClusterScope.isMultiSource(instance)
+                && executed.filter(channel::hasRecoverableRelayLogs).isPresent();
+        return channel.wouldPurgeRelayLogs() && !channel.sqlError().isPresent() && !isRecoverable;
     }
 
     /** The transactions that the replica has received and can no longer apply; empty if there are none. */
     Optional<ReplicationProgress> stoppedRelayLogProgress() {
         return channel.retrievedGtids()
-                .filter(retrieved -> discardsRelayLogsOnStart() && channel.usesGtid() && !channel.isSqlThreadUpToDate())
+                .filter(retrieved -> discardsRelayLogsOnStart() && !channel.isSqlThreadUpToDate())
                 .filter(retrieved ->
                         executed.filter(applied -> !applied.contains(retrieved)).isPresent())
                 .map(ReplicationProgress.Transactions::new);

@@ -1,0 +1,103 @@
+package io.quorate.adapters.mysql.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.adapters.mysql.MySqlFixture;
+import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.demo.sandbox.ChannelSpec;
+import io.quorate.demo.sandbox.SandboxServer;
+import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.TestServers;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A stopped MariaDB replica has three rows only in its relay logs, and its primary is gone. */
+@SuppressWarnings("NullAway.Init") // set by each test
+class StoppedRelayLogsIT {
+
+    private SandboxServer primary;
+    private SandboxServer replica;
+
+    private void stopWithBacklog(ServerDistribution version, String useGtid, int workers) {
+        primary = TestServers.sandbox(version).start(version);
+        replica = TestServers.sandbox(version).start(version);
+        replica.replication().replicateFrom(primary, ChannelSpec.standard());
+        replica.execute(
+                "STOP SLAVE",
+                "SET GLOBAL slave_parallel_threads = " + workers,
+                "CHANGE MASTER TO MASTER_HEARTBEAT_PERIOD = 7, MASTER_USE_GTID = " + useGtid,
+                "START SLAVE");
+        primary.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT)", "INSERT INTO d.t VALUES (1)");
+        await().until(() -> replica.queryOne("SELECT @@gtid_slave_pos").equals(committed()));
+        replica.execute("STOP SLAVE SQL_THREAD");
+        primary.execute(
+                "INSERT INTO d.t VALUES (2)", "FLUSH LOGS", "INSERT INTO d.t VALUES (3)", "INSERT INTO d.t VALUES (4)");
+        await().until(() -> status("Gtid_IO_Pos").equals(committed()));
+        replica.execute("STOP SLAVE");
+        primary.kill();
+    }
+
+    private Optional<String> committed() {
+        return primary.queryOne("SELECT @@gtid_binlog_pos");
+    }
+
+    private Optional<String> status(String column) {
+        return replica.queryColumn("SHOW ALL SLAVES STATUS", column);
+    }
+
+    private Optional<String> rows() {
+        return replica.queryOne("SELECT GROUP_CONCAT(id ORDER BY id) FROM d.t");
+    }
+
+    private void startSqlThread() throws ServerException {
+        try (ServerWriter gateway = MySqlFixture.operationsGateway(replica.key())) {
+            gateway.startReplication("", ReplicationThreads.SQL);
+        }
+    }
+
+    @AfterEach
+    void closeServers() {
+        Optional.ofNullable(primary).ifPresent(SandboxServer::close);
+        Optional.ofNullable(replica).ifPresent(SandboxServer::close);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MARIADB_10_11, Current_Pos, 0", "MARIADB_11_8, Slave_Pos, 4"})
+    void appliesEachRowOnceAndKeepsTheSettings(ServerDistribution version, String useGtid, int workers)
+            throws Exception {
+        stopWithBacklog(version, useGtid, workers);
+
+        startSqlThread();
+
+        assertThat(rows()).contains("1,2,3,4");
+        assertThat(status("Slave_SQL_Running")).contains("Yes");
+        assertThat(status("Using_Gtid")).contains(useGtid);
+        assertThat(status("Slave_heartbeat_period").map(Double::valueOf)).contains(7.0);
+    }
+
+    @Test
+    void keepsTheRelayLogsIfALockOutlastsTheWait() throws Exception {
+        stopWithBacklog(ServerDistribution.MARIADB_11_4, "Slave_Pos", 0);
+        Optional<String> received = status("Gtid_IO_Pos");
+
+        try (Connection backup = replica.connect();
+                Statement statement = backup.createStatement()) {
+            statement.execute("LOCK TABLES d.t READ");
+            startSqlThread();
+            assertThat(status("Using_Gtid")).contains("No");
+            assertThat(status("Gtid_IO_Pos")).isEqualTo(received);
+        }
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(rows()).contains("1,2,3,4"));
+    }
+}
