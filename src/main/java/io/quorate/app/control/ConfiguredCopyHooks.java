@@ -4,6 +4,7 @@ import io.quorate.adapters.hooks.DataCopy;
 import io.quorate.adapters.hooks.HookOutcome;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.control.act.operations.run.CopyHooks;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -11,7 +12,6 @@ import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.copy.ErasePermit;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +27,7 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
     }
 
     @Override
-    public Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) {
+    public void run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) throws StepFailure {
         DataCopy copy = new DataCopy(
                 copyId,
                 operation.server(),
@@ -39,14 +39,15 @@ record ConfiguredCopyHooks(RecoveryServices services, LiveConfiguration configur
                 .forHookSet(hookSet(operation))
                 .run(HookPoint.COPY, copy, event -> LOG.info("{}", event.describe()))
                 .outcomes();
-        // A hook that is still running, or whose failure is to be ignored, has not produced a usable copy either.
-        return outcomes.isEmpty()
-                ? Optional.of("CopyProcesses is empty")
-                : outcomes.stream()
-                        .filter(outcome ->
-                                !outcome.isSuccess() || outcome.hook().isAsynchronous())
-                        .findFirst()
-                        .map(HookOutcome::describe);
+        if (outcomes.isEmpty()) {
+            throw new StepFailure("CopyProcesses is empty");
+        }
+        for (HookOutcome outcome : outcomes) {
+            // A hook that is still running, or whose failure is to be ignored, has not produced a usable copy either.
+            if (!outcome.isSuccess() || outcome.hook().isAsynchronous()) {
+                throw new StepFailure(outcome.describe());
+            }
+        }
     }
 
     private String hookSet(Provisioning operation) {

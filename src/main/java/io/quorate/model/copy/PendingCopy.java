@@ -1,6 +1,7 @@
 package io.quorate.model.copy;
 
 import io.quorate.model.ChannelSetup;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecordEntry;
@@ -142,6 +143,35 @@ public record PendingCopy(
 
     public PendingCopy nextAttempt() {
         return new PendingCopy(request, donor, attempt + 1, baseline, export, phase, percent, error);
+    }
+
+    /** No operator is waiting for an automatic rebuild, so it is tried again. So is any rewind, which needs no new copy. */
+    public PendingCopy afterFailure(String reason) {
+        Phase retry = isRewind() ? phase : Phase.RETRYING;
+        boolean retries =
+                attempt < MAX_ATTEMPTS && (isRewind() || request.options().isAutomatic());
+        return withError(retries ? retry : Phase.FAILED, reason);
+    }
+
+    /** The record stays, because the recipient may return to its address with incomplete data. */
+    public PendingCopy withReplacedRecipient() {
+        return withError(Phase.FAILED, "another server now answers at the recipient's address");
+    }
+
+    /** Whether the server is the recipient. A clone keeps the recipient's UUID. Hooks may change it, but leave the baseline. */
+    public boolean isRecipient(Instance server) {
+        return request.permit().stream()
+                .allMatch(permit -> (server.version().hasClonePlugin() && !isRewind())
+                        ? permit.isFor(server)
+                        : permit.serverId() == server.serverId()
+                                && server.gtid()
+                                        .executed()
+                                        .filter(this::hasDonorsTransactions)
+                                        .isPresent());
+    }
+
+    public boolean isCloning() {
+        return phase == Phase.CLONING || phase == Phase.RESTARTING;
     }
 
     public boolean isRewind() {

@@ -145,9 +145,7 @@ final class DryRun implements ServerGateways, Eraser, RewindCalls.Journal, StepS
     public void recordUndo() {}
 
     @Override
-    public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
-        return Optional.empty();
-    }
+    public void storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {}
 
     @Override
     public boolean storeNetTimeout(InstanceKey replica, long seconds) {

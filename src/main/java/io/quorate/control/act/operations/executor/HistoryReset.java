@@ -61,10 +61,7 @@ final class HistoryReset {
         if (retainedGtids.equals(executed)) {
             return;
         }
-        Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, retainedGtids);
-        if (storeFailure.isPresent()) {
-            throw new StepFailure("failed to store the GTID set to restore: " + storeFailure.get());
-        }
+        stateStore.storeGtidsToRestore(key, retainedGtids);
         reset(executed, retainedGtids, gate, beforeReset);
         try {
             restore(retainedGtids);

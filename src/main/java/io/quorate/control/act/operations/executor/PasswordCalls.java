@@ -45,10 +45,7 @@ record PasswordCalls(ServerWriter replica, ServerConnections connections, StepSt
             throw new StepFailure(step.source()
                     + " would refuse the configured password; correct ReplicationPassword, and reload the nodes");
         }
-        Optional<String> failure = stateStore.storeReconnect(step.key(), step.source(), replica.netTimeout());
-        if (failure.isPresent()) {
-            throw new StepFailure(failure.get());
-        }
+        stateStore.storeReconnect(step.key(), step.source(), replica.netTimeout());
     }
 
     private void store(PasswordStep.Store step, ReplicationCredentials account) throws ServerException, StepFailure {

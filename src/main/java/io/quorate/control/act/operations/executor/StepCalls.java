@@ -147,10 +147,8 @@ final class StepCalls {
             case ChannelStep.CompareWithSource compare ->
                 new AttachedReplicaCheck(connection, connections.to(compare.source()), tasks).run(compare);
             case ChannelStep.SkipTransaction skip -> {
-                Optional<String> failure = stateStore.storeSkippedError(skip.key(), skip.errorNumber());
-                if (failure.isPresent()) {
-                    throw new StepFailure(failure.get());
-                }
+                stateStore.storeSkippedError(skip.key(), skip.errorNumber());
+
                 ChannelCalls.skipTransaction(connection, skip);
             }
             case ChannelStep.StartUntilGtids start -> {

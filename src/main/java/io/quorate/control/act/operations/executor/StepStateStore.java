@@ -3,7 +3,6 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
-import java.util.Optional;
 
 /** Stores the state that this node, or a later leader, needs to finish or undo a step. Methods may block. */
 public interface StepStateStore {
@@ -11,13 +10,9 @@ public interface StepStateStore {
     /** A store that saves nothing, for plans that do not reset a server's GTID history. */
     StepStateStore NONE = new StepStateStore() {};
 
-    /**
-     * Durably stores the GTID set that must be restored after the server's binary logs are reset.
-     *
-     * @return why the set could not be stored; empty on success
-     */
-    default Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
-        return Optional.of("this plan has no store for step state");
+    /** Durably stores the GTID set that must be restored after the server's binary logs are reset. */
+    default void storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) throws StepFailure {
+        throw new StepFailure("this plan has no store for step state");
     }
 
     /** The server's GTID set is restored, so the stored copy can be deleted. */
@@ -33,22 +28,12 @@ public interface StepStateStore {
 
     default void markNetTimeoutRestored(InstanceKey replica) {}
 
-    /**
-     * Durably records that the replica is about to skip a transaction. No probe may have seen the error yet.
-     *
-     * @return why that could not be recorded; empty on success
-     */
-    default Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
-        return Optional.empty();
-    }
+    /** Durably records that the replica is about to skip a transaction. No probe may have seen the error yet. */
+    default void storeSkippedError(InstanceKey replica, int errorNumber) throws StepFailure {}
 
-    /**
-     * Durably records that the replica's I/O thread is about to be stopped, and is to run again.
-     *
-     * @return why that could not be recorded; empty on success
-     */
-    default Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
-        return Optional.of("this plan has no store for step state");
+    /** Durably records that the replica's I/O thread is about to be stopped, and is to run again. */
+    default void storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) throws StepFailure {
+        throw new StepFailure("this plan has no store for step state");
     }
 
     default void markReconnected(InstanceKey replica) {}

@@ -1,9 +1,9 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.plan.provision.Provisioning;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.copy.ErasePermit;
-import java.util.Optional;
 
 /** The {@code CopyProcesses} hooks, which copy data to a server that has no clone plugin. */
 public interface CopyHooks {
@@ -15,18 +15,19 @@ public interface CopyHooks {
         }
 
         @Override
-        public Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) {
-            return Optional.of("CopyProcesses is empty");
+        public void run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId)
+                throws StepFailure {
+            throw new StepFailure("CopyProcesses is empty");
         }
     };
 
     boolean areConfigured(Provisioning operation);
 
     /**
-     * Blocks until the hooks have ended. Returns why they failed; empty on success.
+     * Returns when all hooks have succeeded.
      *
      * @param target the server as the erasure gate has just seen it
      * @param copyId the same for every attempt of one copy
      */
-    Optional<String> run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId);
+    void run(Provisioning operation, ErasePermit target, InstanceKey donor, String copyId) throws StepFailure;
 }

@@ -1,11 +1,9 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.RecordWriter;
-import io.quorate.consensus.statemachine.Change;
-import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.StepGuard;
@@ -22,11 +20,11 @@ import io.quorate.control.act.operations.plan.provision.ResumedCopy.RepeatCopy;
 import io.quorate.model.ChannelSetup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LosslessEnd;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.copy.LastCopy;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.copy.PendingCopy.Phase;
@@ -41,8 +39,6 @@ import java.util.concurrent.CompletionStage;
  * holds the server's lock and its node leads. Whatever is not recorded by then is left to the reconciler. Thread-safe.
  */
 final class CopyTracker {
-
-    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
     /** An older request erases nothing, because the server may have been put to another use since. */
     private static final Duration CONFIRMATION_PERIOD = Duration.ofDays(3);
@@ -64,8 +60,8 @@ final class CopyTracker {
     /** Whether an earlier copy may have deleted the server's data, or a rewind may have undone rows. */
     private volatile boolean mayHaveChangedData;
 
-    /** Present once the gate's last check has refused this attempt, which has therefore deleted nothing. */
-    private volatile Optional<Refusal> erasureRefusal = Optional.empty();
+    /** Empty if the operation only finishes an earlier attempt. */
+    private volatile Optional<RejoinRun> attempt = Optional.empty();
 
     private volatile Optional<PendingCopy> lastWritten = Optional.empty();
 
@@ -152,17 +148,15 @@ final class CopyTracker {
     }
 
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
-    Optional<Refusal> begin(PendingCopy copy) {
+    Optional<Refusal> begin(PendingCopy copy, RejoinRun run) {
         mayHaveChangedData = stored().isPresent();
-        Optional<String> failure = ownership.rejectionReason().or(() -> await(put(copy)));
-        if (failure.isPresent()) {
+        if (ownership.rejectionReason().map(Outcome::refused).orElseGet(() -> await(put(copy)))
+                instanceof Outcome.Refused(String reason)) {
             return Optional.of(
-                    Refusal.of(RefusalCode.NOT_LEADER, "the " + copy.noun() + " cannot be recorded: " + failure.get()));
+                    Refusal.of(RefusalCode.NOT_LEADER, "the " + copy.noun() + " cannot be recorded: " + reason));
         }
         current = Optional.of(copy);
-        if (copy.phase() == Phase.CLONING) {
-            services.tasks().schedule(PROGRESS_INTERVAL, this::pollClone);
-        }
+        attempt = Optional.of(run);
         return Optional.empty();
     }
 
@@ -178,15 +172,16 @@ final class CopyTracker {
         }
         mayHaveChangedData = true;
         current = Optional.of(copy);
-        Optional<String> objection = operation instanceof RepeatCopy ? objectionToRepeating(copy) : Optional.empty();
-        if (objection.isPresent()) {
-            finish(copy.withError(Phase.FAILED, objection.get()));
-            return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, objection.get()));
+        if (operation instanceof RepeatCopy && mayRepeat(copy) instanceof Verdict.Objection objection) {
+            finish(copy.withError(Phase.FAILED, objection.reason()));
+            return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, objection.reason()));
         }
         if (!(operation instanceof AttachAfterCopy)) {
             return Optional.empty();
         }
-        PendingCopy observed = copy.phase() == Phase.ATTACHING ? observeRecipient(copy) : observeClone(copy);
+        PendingCopy observed = copy.phase() == Phase.ATTACHING
+                ? observeRecipient(copy)
+                : CloneRun.observe(copy, server(), services.gateways());
         if (observed.phase() == Phase.ATTACHING) {
             update(observed);
             return Optional.empty();
@@ -195,122 +190,51 @@ final class CopyTracker {
         return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, observed.describe(server())));
     }
 
-    private Optional<String> objectionToRepeating(PendingCopy copy) {
+    private Verdict mayRepeat(PendingCopy copy) {
         if (copy.attempt() >= PendingCopy.MAX_ATTEMPTS) {
-            return Optional.of("the " + copy.noun() + " was interrupted or failed " + copy.attempt() + " times");
+            return Verdict.refused("the " + copy.noun() + " was interrupted or failed " + copy.attempt() + " times");
         }
         Optional<String> denial =
                 services.rights().denialOnClusterOf(copy.request().principal(), source());
         if (denial.isPresent()) {
-            return Optional.of("the " + copy.noun() + " is not started again, because " + denial.get());
+            return Verdict.refused("the " + copy.noun() + " is not started again, because " + denial.get());
         }
         return services.tasks().instant().isAfter(copy.request().startedAt().plus(CONFIRMATION_PERIOD))
-                ? Optional.of(
+                ? Verdict.refused(
                         "the " + copy.noun() + " was requested more than " + CONFIRMATION_PERIOD.toDays() + " days ago")
-                : Optional.empty();
-    }
-
-    /** The record that matches the server's clone status. Blocks. */
-    private PendingCopy observeClone(PendingCopy copy) {
-        try (ServerGateway gateway = services.gateways().forOperations(server())) {
-            Optional<CloneStatus> status = gateway.cloning()
-                    .status()
-                    .filter(clone -> !clone.beginTime().equals(copy.baseline().previousClone()));
-            boolean isRunning = status.filter(clone -> clone.state() == CloneStatus.State.RUNNING)
-                    .isPresent();
-            if (!isRunning && isAnotherServer(copy, gateway.probe())) {
-                return replaced(copy);
-            }
-            if (status.isEmpty()) {
-                return copy.with(Phase.RETRYING, 0);
-            }
-            return switch (status.get().state()) {
-                case RUNNING -> copy.with(Phase.CLONING, gateway.cloning().percentCopied());
-                case DONE -> copy.with(Phase.ATTACHING, 100);
-                case FAILED ->
-                    afterFailedCopy(copy, "the clone failed: " + status.get().error());
-            };
-        } catch (ServerException e) {
-            return copy.with(Phase.RESTARTING, copy.percent());
-        }
+                : Verdict.allowed();
     }
 
     /** The record of a complete copy, unless another server has taken the recipient's address. Blocks. */
     private PendingCopy observeRecipient(PendingCopy copy) {
         try (ServerGateway gateway = services.gateways().forOperations(server())) {
-            return isAnotherServer(copy, gateway.probe()) ? replaced(copy) : copy;
+            return copy.isRecipient(gateway.probe()) ? copy : copy.withReplacedRecipient();
         } catch (ServerException e) {
             // The planner refuses an unreachable server.
             return copy;
         }
     }
 
-    /** A clone keeps the recipient's UUID. Hooks may change it, and have made the copy if its baseline is there. */
-    private static boolean isAnotherServer(PendingCopy copy, Instance server) {
-        return copy.request()
-                .permit()
-                .filter(permit -> (server.version().hasClonePlugin() && !copy.isRewind())
-                        ? !permit.isFor(server)
-                        : permit.serverId() != server.serverId()
-                                || server.gtid()
-                                        .executed()
-                                        .filter(copy::hasDonorsTransactions)
-                                        .isEmpty())
-                .isPresent();
-    }
-
-    /** The tag stays, because the recipient may return to its address with incomplete data. */
-    private static PendingCopy replaced(PendingCopy copy) {
-        return copy.withError(Phase.FAILED, "another server now answers at the recipient's address");
-    }
-
-    /** No operator is waiting for an automatic rebuild, so it is tried again. So is any rewind, which needs no new copy. */
-    private static PendingCopy afterFailedCopy(PendingCopy copy, String reason) {
-        if (copy.isRewind()) {
-            return copy.withError(copy.attempt() < PendingCopy.MAX_ATTEMPTS ? copy.phase() : Phase.FAILED, reason);
+    /** Returns whether the record still waits for a clone. */
+    synchronized boolean recordProgress(PendingCopy observed) {
+        boolean isCloning = !isStopped && current.orElseThrow().isCloning();
+        if (isCloning && observed.isCloning()) {
+            update(observed);
         }
-        boolean retries = copy.request().options().isAutomatic() && copy.attempt() < PendingCopy.MAX_ATTEMPTS;
-        return copy.withError(retries ? Phase.RETRYING : Phase.FAILED, reason);
-    }
-
-    /** Records only progress. The plan's step decides how the clone ended. */
-    private void pollClone() {
-        PendingCopy observed = observeClone(current.orElseThrow());
-        synchronized (this) {
-            if (isStopped || !isCloning(current.orElseThrow())) {
-                return;
-            }
-            if (isCloning(observed)) {
-                update(observed);
-            }
-        }
-        services.tasks().schedule(PROGRESS_INTERVAL, this::pollClone);
-    }
-
-    private static boolean isCloning(PendingCopy copy) {
-        return copy.phase() == Phase.CLONING || copy.phase() == Phase.RESTARTING;
-    }
-
-    void onErasureRefused(Refusal refusal) {
-        erasureRefusal = Optional.of(refusal);
+        return isCloning;
     }
 
     void onDataMayHaveChanged() {
         mayHaveChangedData = true;
     }
 
-    /** Blocks until the commit, and returns the reason for a failure. */
-    Optional<String> recordPhase(Phase phase) {
+    /** Blocks until the commit. */
+    Outcome recordPhase(Phase phase) {
         PendingCopy copy = current.orElseThrow().with(phase, 100);
         current = Optional.of(copy);
         return mayWrite(copy)
                 ? await(put(copy))
-                : Optional.of("its tag " + PendingCopy.TAG + " can no longer be written");
-    }
-
-    /** The proof names transactions by GTID, so it must not outlive the reset that frees them. Returns the reason for a failure. */
-    Optional<String> dropProof(LosslessEnd end) {
-        return await(propose(new LosslessEndChange.DropLosslessEnd(server(), end.recoveryUid())));
+                : Outcome.refused("its tag " + PendingCopy.TAG + " can no longer be written");
     }
 
     /** Does not block. */
@@ -368,44 +292,37 @@ final class CopyTracker {
         String reason = failure.map(StepReport::describe).orElse("");
         if (run.isDone()) {
             if (mayWrite(copy)
-                    && (copy.isRewind() || inheritDoubt(copy))
-                    && await(failureOf(records().put(server(), new LastCopy(copy.with(Phase.DONE, 100)))))
-                            .isEmpty()) {
+                    && inheritDoubts(copy)
+                    && await(records().put(server(), new LastCopy(copy.with(Phase.DONE, 100))))
+                            .isDone()) {
                 removeRecord();
             }
         } else if (run.report().guardRejection().isPresent()) {
             finish(copy);
-        } else if (copy.isRewind() && copy.phase() != Phase.ATTACHING) {
-            // Only the preparation of a destructive step has counted the attempt.
-            boolean isCounted = !(operation instanceof ResumedCopy resumed)
-                    || copy.attempt() > resumed.copy().attempt();
-            recordFailure(isCounted ? copy : copy.nextAttempt(), reason);
-        } else if (erasureRefusal.isPresent()) {
-            recordRefusedErasure(copy, erasureRefusal.get());
         } else if (copy.phase() == Phase.ATTACHING) {
             finish(afterFailedAttachment(copy, reason));
-        } else if (failure.filter(step -> step.step() instanceof CloneStep.CloneInstance)
-                .isPresent()) {
-            recordFailedClone(copy, reason);
-        } else if (failure.filter(step -> step.step() instanceof CloneStep.RunCopyHooks)
-                .isPresent()) {
-            finish(afterFailedCopy(copy, reason));
+        } else if (attempt.isPresent() && failure.isPresent()) {
+            attempt.get().recordFailure(copy, failure.get());
         } else {
-            recordFailure(copy, reason);
+            // A plan without a destructive step has not been counted yet.
+            recordFailure(attempt.isPresent() ? copy : copy.nextAttempt(), reason);
         }
     }
 
-    /** Returns false if there is a doubt that could not be recorded. */
-    private boolean inheritDoubt(PendingCopy copy) {
+    /** Returns false if there is a doubt that could not be recorded. A rewind has taken nothing from a donor. */
+    private boolean inheritDoubts(PendingCopy copy) {
         CopyDoubts doubts = new CopyDoubts(services);
-        return doubts.of(copy, source())
-                .flatMap(doubt -> await(failureOf(records().put(server(), doubt))))
-                .or(() -> doubts.dataErrorChange(copy.donor(), server()).flatMap(change -> await(propose(change))))
-                .isEmpty();
+        return copy.isRewind()
+                || (doubts.of(copy, source()).stream()
+                                .allMatch(doubt ->
+                                        await(records().put(server(), doubt)).isDone())
+                        && doubts.dataErrorChange(copy.donor(), server()).stream()
+                                .allMatch(change ->
+                                        await(services.log().propose(change)).isDone()));
     }
 
     /** A permit that has lapsed is never used again. */
-    private void recordRefusedErasure(PendingCopy copy, Refusal refusal) {
+    void recordRefusedErasure(PendingCopy copy, Refusal refusal) {
         if (mayHaveChangedData && !TEMPORARY_REFUSALS.contains(refusal.code())) {
             finish(copy.withError(Phase.FAILED, refusal.message()));
         } else {
@@ -419,27 +336,17 @@ final class CopyTracker {
         return next.withError(next.attempt() < PendingCopy.MAX_ATTEMPTS ? Phase.ATTACHING : Phase.FAILED, reason);
     }
 
-    /** The step also fails if the server is started late, in which case the reconciler attaches the server. */
-    private void recordFailedClone(PendingCopy copy, String reason) {
-        PendingCopy observed = observeClone(copy);
-        if (observed.phase() == Phase.RETRYING && observed.error().isEmpty()) {
-            recordFailure(copy, reason);
-        } else {
-            finish(observed.withError(observed.phase(), reason));
-        }
-    }
-
     /** Removes the record if the server still has all its data. */
-    private void recordFailure(PendingCopy copy, String reason) {
+    void recordFailure(PendingCopy copy, String reason) {
         if (mayHaveChangedData) {
-            finish(afterFailedCopy(copy, reason));
+            finish(copy.afterFailure(reason));
         } else if (mayWrite(copy)) {
             removeRecord();
         }
     }
 
     /** Stores this operation's last word on the copy. Blocks. */
-    private void finish(PendingCopy copy) {
+    void finish(PendingCopy copy) {
         stop();
         if (mayWrite(copy)) {
             await(put(copy));
@@ -447,31 +354,20 @@ final class CopyTracker {
     }
 
     private void removeRecord() {
-        await(failureOf(records().remove(server(), PendingCopy.class)));
+        await(records().remove(server(), PendingCopy.class));
     }
 
     /** Progress is written without waiting, so a write can meet the one before it. Only the latest is repeated. */
-    private CompletionStage<Optional<String>> put(PendingCopy copy) {
+    private CompletionStage<Outcome> put(PendingCopy copy) {
         lastWritten = Optional.of(copy);
-        return failureOf(records().put(server(), copy, _ -> lastWritten.equals(Optional.of(copy)) && mayWrite(copy)));
+        return records().put(server(), copy, _ -> lastWritten.equals(Optional.of(copy)) && mayWrite(copy));
     }
 
     private RecordWriter records() {
         return new RecordWriter(services.log());
     }
 
-    private CompletionStage<Optional<String>> propose(Change change) {
-        return failureOf(services.log().propose(change));
-    }
-
-    /** Completes with the reason for a failure. */
-    private static CompletionStage<Optional<String>> failureOf(CompletionStage<Outcome> proposal) {
-        return proposal.handle((outcome, failure) -> failure == null
-                ? outcome.<Optional<String>>fold(id -> Optional.empty(), Optional::of)
-                : Optional.of(String.valueOf(failure.getMessage())));
-    }
-
-    private Optional<String> await(CompletionStage<Optional<String>> proposal) {
-        return services.tasks().await(proposal);
+    Outcome await(CompletionStage<Outcome> proposal) {
+        return Commits.await(services.tasks(), proposal, Tasks.NO_LIMIT);
     }
 }

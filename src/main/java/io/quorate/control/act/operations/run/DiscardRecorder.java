@@ -1,7 +1,10 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -23,14 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Stores the {@link Discard} of an erasure before anything is deleted. The reconciler does the rest. Methods block. */
-record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices services) {
-
-    /** Returns why the reset must not start. */
-    Optional<Refusal> recordReset(Optional<Discard.Export> export) {
-        return erasure.isPurge()
-                ? Optional.empty()
-                : record("reset-" + services.tasks().instant().toEpochMilli(), export);
-    }
+record DiscardRecorder(Erasure erasure, ErasureFacts facts, Discard.Method method, OperationServices services) {
 
     /** Returns why the erasure must not start. A new server has never been part of the cluster, so it needs no record. */
     Optional<Refusal> record(String id, Optional<Discard.Export> export) {
@@ -44,14 +40,12 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices se
                     "the transactions to discard cannot be recorded, because not every node supports log format 8",
                     "finish the upgrade"));
         }
-        return services.tasks()
-                .await(services.log()
-                        .propose(new DiscardChange.RecordDiscard(discard(id, unique, export)))
-                        .handle((outcome, failure) -> failure == null
-                                ? outcome.<Optional<String>>fold(done -> Optional.empty(), Optional::of)
-                                : Optional.of(String.valueOf(failure.getMessage()))))
-                .map(reason -> Refusal.of(
-                        RefusalCode.NOT_LEADER, "the transactions to discard cannot be recorded: " + reason));
+        Change change = new DiscardChange.RecordDiscard(discard(id, unique, export));
+        return Commits.await(services.tasks(), services.log().propose(change), Tasks.NO_LIMIT)
+                        instanceof Outcome.Refused(String reason)
+                ? Optional.of(
+                        Refusal.of(RefusalCode.NOT_LEADER, "the transactions to discard cannot be recorded: " + reason))
+                : Optional.empty();
     }
 
     private Discard discard(String id, UniqueTransactions unique, Optional<Discard.Export> export) {
@@ -67,7 +61,7 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices se
                 server.key(),
                 server.serverId(),
                 server.serverUuid(),
-                method(),
+                method,
                 now,
                 errant,
                 kept,
@@ -76,16 +70,6 @@ record DiscardRecorder(Erasure erasure, ErasureFacts facts, OperationServices se
                 possibleHolders(UnreplicatedTransactions.writtenBy(errant, server.serverUuid(), server.serverId())),
                 Discard.State.PLANNED,
                 now);
-    }
-
-    private Discard.Method method() {
-        if (erasure.copy().isEmpty()) {
-            return Discard.Method.RESET;
-        }
-        if (erasure.isRewind()) {
-            return Discard.Method.REWIND;
-        }
-        return erasure.usesHooks() ? Discard.Method.COPY_HOOKS : Discard.Method.CLONE;
     }
 
     /** Only MySQL's empty transactions make another server with the original ones look like any other. */

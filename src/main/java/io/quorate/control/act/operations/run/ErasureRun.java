@@ -2,79 +2,87 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.executor.Eraser;
-import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.ServerWriters;
-import io.quorate.control.act.operations.executor.StepFailure;
+import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.Checked;
+import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
+import io.quorate.control.act.operations.plan.RewindStep;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.ErasureGate;
 import io.quorate.control.act.operations.plan.erase.ErasurePreview;
-import io.quorate.control.act.operations.plan.erase.RewindRules;
+import io.quorate.model.Discard;
 import io.quorate.model.Instance;
-import io.quorate.model.rewind.Reversal;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the destructive step of one operation through the {@link ErasureGate}: the first check, the export, the record of
- * a copy, and the last check. Methods block.
+ * Takes the destructive step of one operation through the {@link ErasureGate}: the first check, the export, and the last check.
+ * This class serves a step that deletes only binary logs. Methods block.
  */
-final class ErasureRun implements Eraser {
+sealed class ErasureRun implements Eraser permits RejoinRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(ErasureRun.class);
 
+    final ErasureGate gate;
+    final OperationServices services;
+    final ServerWriters writers;
     private final ErasureReader reader;
-    private final ServerWriters writers;
-    private final ErasureGate gate;
-    private final CopyTracker tracker;
-    private final Optional<CopyPreparation> copy;
 
-    private ErasureRun(
-            ErasureReader reader, ServerWriters writers, ErasureGate gate, CopyTracker tracker, String principal) {
-        this.reader = reader;
-        this.writers = writers;
-        this.gate = gate;
-        this.tracker = tracker;
-        this.copy = gate.erasure()
-                .copy()
-                .map(operation -> new CopyPreparation(operation, gate, principal, reader.services(), writers, tracker));
+    /** @param principal whose rights a further attempt needs */
+    record Parts(
+            ErasureReader reader, ErasureGate gate, ServerWriters writers, CopyTracker tracker, String principal) {}
+
+    ErasureRun(Parts parts) {
+        this.reader = parts.reader();
+        this.gate = parts.gate();
+        this.services = reader.services();
+        this.writers = parts.writers();
     }
 
     /** Makes the first check. Changes nothing, so it also runs in a dry run. */
     static Checked<ErasureRun> plan(
             ErasureReader reader, ServerWriters writers, CopyTracker tracker, String principal) {
         return reader.read(Optional.empty())
-                .map(facts ->
-                        new ErasureRun(reader, writers, new ErasureGate(reader.erasure(), facts), tracker, principal))
-                .check(run -> run.copy.flatMap(CopyPreparation::checkHooks))
-                .check(run -> run.gate.checkPlan());
+                .map(facts -> new Parts(reader, new ErasureGate(reader.erasure(), facts), writers, tracker, principal))
+                .<ErasureRun>map(parts -> switch (reader.erasure().step()) {
+                    case CloneStep.CloneInstance _ -> new CloneRun(parts);
+                    case CloneStep.RunCopyHooks _ -> new CopyHookRun(parts);
+                    case RewindStep.UndoErrant _ -> new RewindRun(parts);
+                    case BinlogStep.PurgeBinaryLogs _, BinlogStep.RemoveErrantGtids _ -> new ErasureRun(parts);
+                })
+                .check(ErasureRun::checkPlan);
+    }
+
+    Optional<Refusal> checkPlan() {
+        return gate.checkPlan();
     }
 
     ErasurePreview preview() {
         return new ErasurePreview(gate.erasure(), gate.planned());
     }
 
-    /** Exports what only the server has, and records that and a copy. Returns why the plan must not start. */
+    /** Exports and records what only the server has. Returns why the plan must not start. */
     Optional<Refusal> prepare() {
-        UniqueTransactionExport export =
-                new UniqueTransactionExport(gate.erasure(), gate.planned(), reader.services(), reader.connections());
-        if (copy.isPresent()) {
-            return copy.get().run(export);
-        }
-        DiscardRecorder recorder = new DiscardRecorder(gate.erasure(), gate.planned(), reader.services());
-        return export.run().check(recorder::recordReset).refusal();
+        return export().check(saved -> gate.erasure().isPurge()
+                        ? Optional.empty()
+                        : recordDiscard(
+                                "reset-" + services.tasks().instant().toEpochMilli(), Discard.Method.RESET, saved))
+                .refusal();
+    }
+
+    Checked<Optional<Discard.Export>> export() {
+        return new UniqueTransactionExport(gate.erasure(), gate.planned(), services, reader.connections()).run();
+    }
+
+    Optional<Refusal> recordDiscard(String id, Discard.Method method, Optional<Discard.Export> saved) {
+        return new DiscardRecorder(gate.erasure(), gate.planned(), method, services).record(id, saved);
     }
 
     @Override
     public Checked<Instance> admit() {
-        Instance server = gate.planned().server();
-        server.upstream()
-                .filter(source -> copy.isPresent())
-                .ifPresent(source -> new AcknowledgerExit(server.key(), source, reader.services()).await());
         Checked<ErasureFacts> facts = reader.read(Optional.of(gate.planned())).check(gate::checkBeforeErasing);
-        facts.refusal().ifPresent(tracker::onErasureRefused);
         facts.value()
                 .filter(admitted -> !admitted.binlogReaders().isEmpty())
                 .ifPresent(admitted -> disconnectReaders());
@@ -91,22 +99,5 @@ final class ErasureRun implements Eraser {
                     gate.erasure().server(),
                     e.getMessage());
         }
-    }
-
-    @Override
-    public void runCopyHooks(Instance server) throws ServerException, StepFailure {
-        copy.orElseThrow().runHooks(server);
-    }
-
-    @Override
-    public RewindCalls.Journal rewind() {
-        // A further attempt keeps the recorded number of the first binary log file.
-        Reversal reversal = gate.planned()
-                .reversal()
-                .orElseThrow()
-                .withTarget(tracker.current()
-                        .flatMap(record -> record.request().rewind())
-                        .orElseThrow());
-        return new RewindRun(reversal, new RewindRules(gate.erasure(), gate.planned()), tracker);
     }
 }

@@ -2,12 +2,14 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.DataError;
 import io.quorate.model.RecordEntry.ReconnectIntent;
 import io.quorate.model.RecordEntry.RetainedGtids;
@@ -31,37 +33,37 @@ record RecordStateStore(OperationServices services, Topology topology) implement
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
+    public void storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) throws StepFailure {
         LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, retainedGtids.toLine());
-        return commit(records().put(key, new RetainedGtids(retainedGtids)));
+        Commits.require(
+                commit(records().put(key, new RetainedGtids(retainedGtids))),
+                "failed to store the GTID set to restore: ");
     }
 
     @Override
     public void markGtidsRestored(InstanceKey key) {
-        commit(records().remove(key, RetainedGtids.class))
-                .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, reason));
+        remove(key, RetainedGtids.class);
     }
 
     @Override
-    public Optional<String> storeSkippedError(InstanceKey replica, int errorNumber) {
-        return DataErrors.serversToMark(replica, topology).stream()
-                .map(key -> commit(records().put(key, new DataError(errorNumber))))
-                .flatMap(Optional::stream)
-                .findFirst()
-                .map(reason -> "nothing was skipped, because the tag " + DataError.TAG + " was not stored: " + reason);
+    public void storeSkippedError(InstanceKey replica, int errorNumber) throws StepFailure {
+        for (InstanceKey key : DataErrors.serversToMark(replica, topology)) {
+            Commits.require(
+                    commit(records().put(key, new DataError(errorNumber))),
+                    "nothing was skipped, because the tag " + DataError.TAG + " was not stored: ");
+        }
     }
 
     @Override
-    public Optional<String> storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) {
-        return commit(records()
-                .put(replica, new ReconnectIntent(source, netTimeoutSeconds, /* wasSqlThreadStopped= */ false)));
+    public void storeReconnect(InstanceKey replica, InstanceKey source, long netTimeoutSeconds) throws StepFailure {
+        ReconnectIntent intent = new ReconnectIntent(source, netTimeoutSeconds, /* wasSqlThreadStopped= */ false);
+        Commits.require(commit(records().put(replica, intent)), "");
     }
 
     /** If this fails, the reconciler removes the tag. */
     @Override
     public void markReconnected(InstanceKey replica) {
-        commit(records().remove(replica, ReconnectIntent.class))
-                .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", replica, reason));
+        remove(replica, ReconnectIntent.class);
     }
 
     /** Records nothing if either server was never probed, because its UUID is then unknown. */
@@ -89,15 +91,13 @@ record RecordStateStore(OperationServices services, Topology topology) implement
         return new RecordWriter(services.log());
     }
 
-    /** Blocks, because the step must not continue before the commit. Returns the reason for a failure. */
-    private Optional<String> commit(CompletionStage<Outcome> proposal) {
-        try {
-            Optional<Outcome> outcome = services.tasks().await(proposal, COMMIT_TIMEOUT);
-            return outcome.isEmpty()
-                    ? Optional.of("the change was not committed within " + COMMIT_TIMEOUT.toSeconds() + " s")
-                    : outcome.get().fold(id -> Optional.empty(), Optional::of);
-        } catch (RuntimeException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+    private void remove(InstanceKey key, Class<? extends RecordEntry> type) {
+        if (commit(records().remove(key, type)) instanceof Outcome.Refused(String reason)) {
+            LOG.info("failed to remove an obsolete tag [instance={}] {}", key, reason);
         }
+    }
+
+    private Outcome commit(CompletionStage<Outcome> proposal) {
+        return Commits.await(services.tasks(), proposal, COMMIT_TIMEOUT);
     }
 }

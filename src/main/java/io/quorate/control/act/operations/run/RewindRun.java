@@ -1,15 +1,55 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.StepFailure;
+import io.quorate.control.act.operations.executor.StepReport;
 import io.quorate.control.act.operations.plan.erase.RewindRules;
+import io.quorate.model.Discard;
+import io.quorate.model.LosslessEnd;
 import io.quorate.model.copy.PendingCopy;
+import io.quorate.model.copy.PendingCopy.Baseline;
+import io.quorate.model.copy.PendingCopy.Phase;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversal;
+import io.quorate.model.rewind.RewindTarget;
 import java.util.Optional;
 
-/** Keeps the record of a rewind in step with its destructive step. */
-record RewindRun(Reversal reversal, RewindRules rules, CopyTracker tracker) implements RewindCalls.Journal {
+/** Undoes the server's errant transactions, and keeps the rest of its data. */
+final class RewindRun extends RejoinRun implements RewindCalls.Journal {
+
+    private final RewindRules rules = new RewindRules(gate.erasure(), gate.planned());
+
+    RewindRun(Parts parts) {
+        super(parts, Phase.REWINDING, Discard.Method.REWIND);
+    }
+
+    @Override
+    Baseline baseline() {
+        return Baseline.of(rewindTarget().orElseThrow().gtids());
+    }
+
+    @Override
+    Optional<RewindTarget> rewindTarget() {
+        return gate.planned().reversal().map(Reversal::target);
+    }
+
+    @Override
+    public RewindCalls.Journal rewind() {
+        return this;
+    }
+
+    /** A further attempt keeps the recorded number of the first binary log file. */
+    @Override
+    public Reversal reversal() {
+        return gate.planned()
+                .reversal()
+                .orElseThrow()
+                .withTarget(tracker.current()
+                        .flatMap(copy -> copy.request().rewind())
+                        .orElseThrow());
+    }
 
     @Override
     public String explain(Irreversible obstacle) {
@@ -23,10 +63,17 @@ record RewindRun(Reversal reversal, RewindRules rules, CopyTracker tracker) impl
 
     @Override
     public void recordUndo() throws StepFailure {
-        Optional<String> failure = tracker.recordPhase(PendingCopy.Phase.RESETTING)
-                .or(() -> rules.ownProof().flatMap(tracker::dropProof));
-        if (failure.isPresent()) {
-            throw new StepFailure(failure.get());
+        Commits.require(tracker.recordPhase(Phase.RESETTING), "");
+        // The proof names transactions by GTID, so it must not outlive the reset that frees them.
+        if (rules.ownProof().orElse(null) instanceof LosslessEnd proof) {
+            Change drop = new LosslessEndChange.DropLosslessEnd(operation.server(), proof.recoveryUid());
+            Commits.require(tracker.await(services.log().propose(drop)), "");
         }
+    }
+
+    /** Only the undo changes data, and the tracker knows whether it has run. */
+    @Override
+    void recordFailure(PendingCopy copy, StepReport failure) {
+        tracker.recordFailure(copy, failure.describe());
     }
 }

@@ -40,10 +40,12 @@ class HistoryResetTest {
     private HistoryReset newHistoryReset() {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
-            public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) {
+            public void storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) throws StepFailure {
                 storeCalls.add(key + " stores " + gtidsToKeep.toLine() + " while gtid_executed is "
                         + server.executed.toLine());
-                return storeFailure;
+                if (storeFailure.isPresent()) {
+                    throw new StepFailure(storeFailure.get());
+                }
             }
 
             @Override

@@ -58,6 +58,9 @@ public record DonorRules(Instance recipient, Instance source, PlanContext planCo
                 .map(reason -> Verdict.refused(reason.text()))
                 .findFirst()
                 .orElseGet(Verdict::allowed)
+                .and(() -> source.gtid().executed().isPresent()
+                        ? Verdict.allowed()
+                        : Verdict.unknown("the GTID set of " + source.key() + " is unknown"))
                 .and(() -> isSource ? Verdict.allowed() : hasDataOfSource(donor))
                 .and(() -> canFinish(donor));
     }

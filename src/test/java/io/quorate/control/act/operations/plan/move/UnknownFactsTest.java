@@ -76,6 +76,11 @@ class UnknownFactsTest {
                 Arguments.of(new MakePrimary(key("db2")), DEAD_PRIMARY + " read=bin.999999:4", "db3"),
                 Arguments.of(new EnableGtid(key("db2")), "db1 primary\n+ db2 no-gtid gtid-mode=ON", "db1"),
                 Arguments.of(new EnableGtid(key("db2")), "db1 primary\n+ db2 no-gtid gtid-mode=ON", "db2"),
+                Arguments.of(
+                        new Rebuild(
+                                key("db3"), key("db1"), new CopyOptions(true, true, 0, Optional.of(key("db1")), false)),
+                        HEALTHY + " read-only stopped",
+                        "db1"),
                 Arguments.of(new Rebuild(key("db3"), key("db1"), fromDb2), HEALTHY + " read-only stopped", "db2"));
     }
 
