@@ -8,6 +8,7 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Which replicas acknowledge the commits of a cluster's primary, according to the latest probes. */
 public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPolicy policy) {
@@ -29,6 +30,13 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
 
     public AcknowledgerChoice choice() {
         return new AcknowledgerChoice(policy, topology, primary);
+    }
+
+    /** The primary and the servers below it. A new probe can show that a member of the topology has left the cluster. */
+    public Stream<Member> servers() {
+        return topology.members().stream()
+                .filter(server ->
+                        server.key().equals(primary.key()) || topology.isAncestor(primary.key(), server.key()));
     }
 
     public List<Member> directReplicas() {
@@ -86,6 +94,13 @@ public record SemiSyncCluster(Topology topology, Instance primary, DurabilityPol
     public int awaitedCount() {
         SemiSync semiSync = primary.semiSync();
         return semiSync.sourceEnabled() && semiSync.sourceActive() ? semiSync.waitForReplicas() : 0;
+    }
+
+    /** Whether commits waited at both probes, and none has completed in between. */
+    public boolean isStalledSince(SemiSyncCluster earlier) {
+        return earlier.primary.semiSync().waitingCommits() > 0
+                && primary.semiSync().waitingCommits() > 0
+                && primary.hasNoCommitSince(earlier.primary);
     }
 
     public static boolean isAcknowledging(Member replica) {

@@ -1,11 +1,13 @@
 package io.quorate.control.act.reconcile;
 
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
@@ -75,6 +77,12 @@ public final class ForcedReconnects {
             services.tasks().execute(() -> attempt(replica, entry, now));
             return ForcedReconnect.pending(replica, channel.source(), now);
         });
+    }
+
+    boolean startRepair(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
+        return mayStart(replica, channel.source(), Purpose.REPAIR)
+                && start(replica, channel, Purpose.REPAIR, services.tasks().instant(), onEnded)
+                        .isPresent();
     }
 
     boolean isUnfinished(InstanceKey replica) {
@@ -158,10 +166,12 @@ public final class ForcedReconnects {
 
     private ReplicaReconnect.Permission permission(InstanceKey replica, InstanceKey source, Purpose purpose) {
         ReplicatedState state = services.log().state();
-        ReplicaReconnect.Permission ofSource =
-                purpose == Purpose.CONFIRM_FAILURE && services.activity().isAwaited(source)
-                        ? ReplicaReconnect.Permission.GRANTED
-                        : ReplicaReconnect.Permission.of(state.recoveries(), source);
+        boolean isTolerated = purpose == Purpose.CONFIRM_FAILURE
+                ? services.activity().isAwaited(source)
+                : isAtMostAdjusted(state.recoveries(), source);
+        ReplicaReconnect.Permission ofSource = isTolerated
+                ? ReplicaReconnect.Permission.GRANTED
+                : ReplicaReconnect.Permission.of(state.recoveries(), source);
         // A recovery that has put the replica below another server for the time being may move it back at any moment.
         boolean mayBeMovedBack = state.clusterIntents()
                 .entryOf(replica)
@@ -172,6 +182,14 @@ public final class ForcedReconnects {
         return ofSource == ReplicaReconnect.Permission.GRANTED && (mayBeMovedBack || isFrozen(state, replica, source))
                 ? ReplicaReconnect.Permission.DEFERRED
                 : ofSource;
+    }
+
+    /** A semi-sync recovery reconnects replicas itself, and relies on no stopped thread. */
+    private static boolean isAtMostAdjusted(RecoveryHistory history, InstanceKey source) {
+        return !history.serverStatuses().isFenced(source)
+                && history.running().stream()
+                        .filter(recovery -> recovery.failure().key().equals(source))
+                        .allMatch(recovery -> recovery.kind() == RecoveryKind.SEMI_SYNC);
     }
 
     /** A failover also freezes the replicas of a lost replica. They must not fetch more when that server returns. */

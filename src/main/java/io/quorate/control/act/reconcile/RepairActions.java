@@ -11,10 +11,14 @@ import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
+import io.quorate.control.act.reconcile.plan.DurabilityRules;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
 import io.quorate.control.act.recovery.run.FenceAttempt;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
+import io.quorate.control.act.recovery.run.semisync.SemiSyncExecutor;
+import io.quorate.control.act.recovery.run.semisync.SemiSyncSchedule;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import io.quorate.model.RecoveryRecord;
@@ -35,7 +39,6 @@ final class RepairActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairActions.class);
     private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(200);
-    private static final Duration RECONNECT_RETRY_INTERVAL = Duration.ofSeconds(30);
     private static final Duration RESTORE_RETRY_INTERVAL = Duration.ofSeconds(3);
 
     private final RecoveryServices services;
@@ -45,7 +48,7 @@ final class RepairActions {
     private final Consumer<Set<InstanceKey>> probeNow;
     private final Predicate<InstanceKey> isUnreachable;
     private final Instant startedAt;
-    private final DurabilitySchedule durabilitySchedule = new DurabilitySchedule();
+    private final SemiSyncSchedule semiSyncSchedule = new SemiSyncSchedule();
     private volatile boolean isStopped;
 
     RepairActions(
@@ -62,6 +65,7 @@ final class RepairActions {
         this.probeNow = probeNow;
         this.isUnreachable = isUnreachable;
         this.startedAt = services.tasks().instant();
+        services.activity().setReconnector(reconnects::startRepair);
     }
 
     void stop() {
@@ -93,10 +97,6 @@ final class RepairActions {
                 restoreNetTimeout(restore, lease);
                 return RESTORE_RETRY_INTERVAL;
             }
-            case ServerRepair.RestoreAcknowledger restore -> {
-                new AcknowledgerAction(services, reconnects, durabilitySchedule, restore, lease).run(probeNow);
-                return RECONNECT_RETRY_INTERVAL;
-            }
             case ServerRepair.EndIsolationFence endFence -> new IsolationAction(services, endFence, lease).run();
             case ServerRepair.Converge converge -> {
                 return converge(converge, memory, lease);
@@ -109,9 +109,7 @@ final class RepairActions {
             case ServerRepair.RejoinServer rejoin -> {
                 return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
             }
-            case ServerRepair.MaintainDurability maintain ->
-                new DurabilityAction(services, reconnects, durabilitySchedule, maintain.cluster(), lease)
-                        .run(maintain.canWait(), probeNow);
+            case ServerRepair.MaintainSemiSync maintain -> maintainSemiSync(maintain, lease);
             case ServerRepair.RepairReplication attempt -> {
                 return new ReplicationRepairAction(services, attempt.operation().key(), lease, this::runAndAwait)
                         .attempt(attempt);
@@ -177,6 +175,34 @@ final class RepairActions {
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());
+        }
+    }
+
+    private void maintainSemiSync(ServerRepair.MaintainSemiSync repair, LeaderLease lease) {
+        Instant begunAt = services.tasks().instant();
+        SemiSyncGoal goal = repair.goal();
+        SemiSyncExecutor.Owner owner = new SemiSyncExecutor.Owner(
+                WriteClaim.Kind.REPAIR,
+                "semi-sync",
+                lease,
+                () -> DurabilityRules.mayContinue(services.log().state(), services.policies(), repair, begunAt)
+                        .objection()
+                        .or(lease::rejectionReason),
+                server -> DurabilityRules.mayChange(
+                        services.log().state(),
+                        repair.topology(),
+                        server,
+                        services.tasks().instant()),
+                _ -> {},
+                probeNow);
+        SemiSyncExecutor executor =
+                new SemiSyncExecutor(services, semiSyncSchedule, owner, goal.source(), repair.topology());
+        if (executor.hasWork(goal) && semiSyncSchedule.tryStart(goal.source(), repair.canWait(), begunAt)) {
+            try {
+                executor.run(_ -> goal);
+            } finally {
+                semiSyncSchedule.end(goal.source(), services.tasks().instant());
+            }
         }
     }
 

@@ -10,13 +10,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.consensus.statemachine.tags.TestTags;
-import io.quorate.control.act.operations.plan.OperationPolicy;
-import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.control.act.operations.plan.PlanningResult;
-import io.quorate.control.act.operations.plan.SettingStep;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.FakeServers;
-import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -29,7 +23,6 @@ import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,22 +39,6 @@ class PendingSemiSyncTest {
     private static final String PRIMARY_WITH_REPLICA = PRIMARY + " clients=1\n+ db2 semi-sync-replica";
 
     private final FakeLog log = new FakeLog();
-    private final List<OperationRequest> requests = new ArrayList<>();
-    private Topology topology = Topologies.parse(PRIMARY_WITH_REPLICA);
-    private final Reconciler reconciler = Reconcilers.recordingRequests(
-            new RecoveryServices(
-                    "n1",
-                    log,
-                    FakeServers.of(topology),
-                    (point, values, listener) -> HookResult.of(point, List.of()),
-                    PoliciesFixtures.uniform(RecoveryPolicy.DEFAULT),
-                    "",
-                    new ThreadTasks(Runnable::run, () -> NOW),
-                    Runnable::run,
-                    new RecoveryActivity((phase, duration) -> {}),
-                    failure -> Optional.empty()),
-            key -> Optional.of(topology),
-            requests);
 
     @BeforeEach
     void tagThePrimary() {
@@ -69,20 +46,37 @@ class PendingSemiSyncTest {
                 key("db1"), PendingSemiSync.TAG, TagText.format(new PendingSemiSync(PENDING_SETTINGS))));
     }
 
-    private void observe(String topologyText, Instant probedAt) {
-        topology = Topologies.parse(topologyText);
+    /** Returns the primary's calls that change semi-sync. */
+    private List<String> observe(String topologyText, Instant probedAt) {
+        return observe(topologyText, topologyText, probedAt);
+    }
+
+    /** @param actualText the state of the servers, which may be newer than the observations */
+    private List<String> observe(String topologyText, String actualText, Instant probedAt) {
+        Topology topology = Topologies.parse(topologyText);
+        FakeServers servers = FakeServers.of(Topologies.parse(actualText));
+        Reconciler reconciler = Reconcilers.of(
+                new RecoveryServices(
+                        "n1",
+                        log,
+                        servers,
+                        (point, values, listener) -> HookResult.of(point, List.of()),
+                        PoliciesFixtures.uniform(RecoveryPolicy.DEFAULT),
+                        "",
+                        new ThreadTasks(Runnable::run, () -> NOW),
+                        Runnable::run,
+                        new RecoveryActivity((phase, duration) -> {}),
+                        failure -> Optional.empty()),
+                key -> Optional.of(topology));
         topology.members()
                 .forEach(member -> reconciler.observe(
                         member.isLastCheckValid()
                                 ? Observation.unprobed(member.key())
                                         .succeeded(member.instance().orElseThrow(), probedAt, probedAt)
                                 : member.observation()));
-    }
-
-    private PlanningResult plan(String topologyText) {
-        return requests.get(0)
-                .operation()
-                .plan(new PlanContext(Topologies.parse(topologyText), OperationPolicy.DEFAULTS, NOW));
+        return servers.server("db1").calls().stream()
+                .filter(call -> call.contains("SemiSync"))
+                .toList();
     }
 
     private boolean isTagged() {
@@ -92,22 +86,16 @@ class PendingSemiSyncTest {
 
     @Test
     void appliesThePendingSettingsWithTheWaitCountCappedAtTheReplicaCount() {
-        observe(PRIMARY_WITH_REPLICA, NOW);
-        observe(PRIMARY_WITH_REPLICA, NOW);
-
-        assertThat(requests).hasSize(1);
-        assertThat(((PlanningResult.Ready) plan(PRIMARY_WITH_REPLICA))
-                        .plan()
-                        .stages()
-                        .get(0)
-                        .stepsPerServer()
-                        .get(0)
-                        .steps())
+        assertThat(observe(PRIMARY_WITH_REPLICA, NOW))
                 .containsExactly(
-                        new SettingStep.ConfigureSemiSync(
-                                key("db1"), new SemiSyncSettings(Duration.ofHours(1), 1, true, true)),
-                        new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, true));
-        assertThat(plan(PRIMARY_WITH_REPLICA + " io-error")).isInstanceOf(PlanningResult.Refusal.class);
+                        "configureSemiSync " + new SemiSyncSettings(Duration.ofHours(1), 1, true, true),
+                        "setSemiSyncSource true");
+    }
+
+    @Test
+    void aReplicaThatHasFailedSinceItsProbeDoesNotCount() {
+        assertThat(observe(PRIMARY_WITH_REPLICA, PRIMARY_WITH_REPLICA + " io-stopped", NOW))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -123,27 +111,23 @@ class PendingSemiSyncTest {
                 PRIMARY_WITH_REPLICA + " io-error"
             })
     void keepsTheTagIfCommitsCouldBlockOrThePrimaryIsUnavailable(String topologyText) {
-        observe(topologyText, NOW);
-
-        assertThat(requests).isEmpty();
+        assertThat(observe(topologyText, NOW)).isEmpty();
         assertThat(isTagged()).isTrue();
     }
 
     @Test
     void nothingChangesWhileRecoveriesAreDisabled() {
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        observe(PRIMARY_WITH_REPLICA, NOW);
 
-        assertThat(requests).isEmpty();
+        assertThat(observe(PRIMARY_WITH_REPLICA, NOW)).isEmpty();
     }
 
     @Test
     void semiSyncThatAnOperatorDisablesLaterStaysOff() {
         observe("db1 primary semi-sync-active clients=1\n+ db2 semi-sync-replica", NOW);
-        observe(PRIMARY_WITH_REPLICA, NOW);
 
         assertThat(isTagged()).isFalse();
-        assertThat(requests).isEmpty();
+        assertThat(observe(PRIMARY_WITH_REPLICA, NOW)).isEmpty();
     }
 
     @Test

@@ -2,17 +2,12 @@ package io.quorate.control.act.reconcile;
 
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.model.Topologies.NOW;
-import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.consensus.statemachine.RecoveryChange;
-import io.quorate.control.act.operations.plan.OperationPolicy;
-import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.run.FakeServers;
-import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -21,7 +16,6 @@ import io.quorate.control.observe.readmodel.FakeLog;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,13 +32,19 @@ class SemiSyncReplicaRepairTest {
     private ClusterFilter clusterFilter = ClusterFilter.of(List.of("*"));
     private boolean isObserveOnly;
 
-    private List<OperationRequest> requests(String topologyText) {
+    private List<String> changes(String topologyText) {
+        return changes(topologyText, topologyText);
+    }
+
+    /** @param actualText the state of the servers, which may be newer than the observations */
+    private List<String> changes(String topologyText, String actualText) {
+        FakeServers servers = FakeServers.of(Topologies.parse(actualText));
         Topology topology = Topologies.parse(topologyText);
         RecoveryPolicy.Scope defaults = RecoveryPolicy.Scope.DEFAULT;
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
-                FakeServers.of(topology),
+                servers,
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 PoliciesFixtures.uniform(withScope(
                         RecoveryPolicy.DEFAULT,
@@ -59,28 +59,27 @@ class SemiSyncReplicaRepairTest {
                 Runnable::run,
                 new RecoveryActivity((phase, duration) -> {}),
                 failure -> Optional.empty());
-        List<OperationRequest> requests = new ArrayList<>();
-        Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
+        Reconciler reconciler = Reconcilers.of(services, key -> Optional.of(topology));
         topology.members().forEach(member -> reconciler.observe(member.observation()));
-        return requests;
+        return servers.server("db2").calls().stream()
+                .filter(call -> call.contains("SemiSync"))
+                .toList();
     }
 
     @Test
     void aBlockedReplicaIsRepairedUnlessRecoveriesAreDisabled() {
-        assertThat(requests(BLOCKED_REPLICA + "\n  + db3"))
-                .flatExtracting(request -> request.operation().namedServers())
-                .containsExactly(key("db2"));
+        assertThat(changes(BLOCKED_REPLICA + "\n  + db3")).containsExactly("setSemiSyncSource false");
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
+        assertThat(changes(BLOCKED_REPLICA)).isEmpty();
     }
 
     @Test
     void nothingIsRepairedInObserveOnlyModeOrOutsideTheFilters() {
         isObserveOnly = true;
-        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
+        assertThat(changes(BLOCKED_REPLICA)).isEmpty();
         isObserveOnly = false;
         clusterFilter = ClusterFilter.NONE;
-        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
+        assertThat(changes(BLOCKED_REPLICA)).isEmpty();
     }
 
     @ParameterizedTest
@@ -94,16 +93,20 @@ class SemiSyncReplicaRepairTest {
                 BLOCKED_REPLICA + "\n  + db3 semi-sync-replica io-error"
             })
     void skipsAReplicaThatMayNeedSemiSyncOrIsDowntimedOrInMaintenance(String topologyText) {
-        assertThat(requests(topologyText)).isEmpty();
+        assertThat(changes(topologyText)).isEmpty();
     }
 
     @Test
     void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
-        PlanContext contextAfterPromotion = new PlanContext(
-                Topologies.parse("db2 primary read-only semi-sync-active wait=1 clients=0 semi-sync-timeout=1h"),
-                OperationPolicy.DEFAULTS,
-                NOW);
-        assertThat(requests(BLOCKED_REPLICA).get(0).operation().plan(contextAfterPromotion))
-                .isInstanceOf(PlanningResult.Refusal.class);
+        assertThat(changes(
+                        BLOCKED_REPLICA,
+                        "db2 primary read-only semi-sync-active wait=1 clients=0 semi-sync-timeout=1h\n+ db1"))
+                .isEmpty();
+    }
+
+    @Test
+    void aBlockedReplicaIsRepairedWhileItsPrimaryIsUnreachable() {
+        assertThat(changes(BLOCKED_REPLICA.replace("primary", "primary refused")))
+                .containsExactly("setSemiSyncSource false");
     }
 }

@@ -1,20 +1,26 @@
 package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Claims;
+import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.RecoveryHistory;
 import io.quorate.consensus.statemachine.ReplicatedState;
-import io.quorate.control.act.recovery.plan.RecoveryPolicy;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncPlanner;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncStep;
+import io.quorate.control.diagnose.policy.Policies;
 import io.quorate.model.Acknowledgers;
-import io.quorate.model.Annotations;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.RecordEntry.PendingRestart;
+import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.health.SemiSyncCluster;
@@ -25,17 +31,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides when the {@link DurabilityPlanner} may work on a cluster. The probe of any server of the cluster can start
- * that work, so that a failed replica is replaced without waiting for the next probe of the primary.
+ * Decides which {@link SemiSyncGoal} the reconciler may pursue, and when. The probe of any server of a cluster can start
+ * the work on a declared durability, so that a failed replica is replaced without waiting for the next probe of the primary.
  */
 public final class DurabilityRules {
 
     /** The longest time that a step which {@linkplain #canWait can wait} is put off. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(30);
+
+    /** A failover of an unreachable primary comes first. */
+    private static final Duration UNREACHABLE_PRIMARY_DELAY = Duration.ofSeconds(15);
+
+    /** A commit that merely waits for a fast replica is gone at the next probe. */
+    private static final Duration WAITING_COMMIT_DELAY = Duration.ofMillis(500);
 
     private DurabilityRules() {}
 
@@ -53,56 +64,193 @@ public final class DurabilityRules {
                 && before.impairments().replicaStall().isEmpty()
                 && after.impairments().replicaStall().isEmpty()
                 && previous.upstream().equals(latest.upstream())
-                && state.recordOf(latest.key()).get(Acknowledgers.class).isEmpty();
+                && !after.semiSync().sourceEnabled()
+                && !state.recordOf(latest.key()).has(PendingSemiSync.class)
+                && !state.recordOf(latest.key()).has(Acknowledgers.class);
     }
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         // A server that is not registered as a member yet is handled at the next probe of another member.
         boolean mayApply = facts.record().has(Acknowledgers.class)
+                || facts.reachableInstance(facts.key())
+                        .filter(server -> mayNeedOwnGoal(facts, server))
+                        .isPresent()
                 || facts.policies()
                         .of(facts.key().toString())
                         .recovery()
                         .durability()
                         .isManaged();
-        return mayApply ? facts.topology().flatMap(topology -> nextRepair(facts, topology)) : Optional.empty();
-    }
-
-    private static Optional<ServerRepair> nextRepair(ServerFacts facts, Topology topology) {
-        RecoveryPolicy policy = facts.policy(topology);
-        DurabilityPolicy durability = policy.durability();
-        boolean hasRecord = facts.record().has(Acknowledgers.class);
-        if ((!durability.isManaged() && !hasRecord)
-                || policy.scope().isObserveOnly()
-                || Claims.recoveryIn(facts.state(), topology).isPresent()) {
+        Topology published = mayApply ? facts.topology().orElse(null) : null;
+        if (published == null || !mayWorkOn(facts, published)) {
             return Optional.empty();
         }
-        if (!durability.isManaged()
-                || isConfirmedCoPrimary(facts, topology)
-                || facts.reachableInstance(facts.key()).flatMap(Instance::group).isPresent()) {
-            // A record that is no longer maintained would mislead a failover.
-            return hasRecord && !isPrimaryInDoubt(facts.state(), facts.key())
-                    ? Optional.of(removeRecord(facts, topology, durability))
-                    : Optional.empty();
-        }
-        return SemiSyncCluster.of(withLatestObservation(facts, topology), durability)
-                .filter(cluster -> !awaitsProbeAfterLargeOutageFailover(facts, cluster))
-                .filter(cluster ->
-                        !isPrimaryInDoubt(facts.state(), cluster.primary().key()))
-                .flatMap(cluster -> new DurabilityPlanner(
-                                cluster, Optional.empty(), facts.state(), Set.of(), Map.of(), facts.now())
-                        .nextStep()
-                        .map(step -> repair(facts, cluster, step)));
+        Topology topology = withLatestState(facts, published);
+        SemiSyncPlanner.Input input = new SemiSyncPlanner.Input(
+                topology,
+                Optional.empty(),
+                server ->
+                        mayChange(facts.state(), topology, server, facts.now()).isAllowed(),
+                Map.of(),
+                facts.now());
+        return Stream.concat(ownGoal(facts, published).stream(), goalsOfPolicy(facts, topology))
+                .filter(goal -> !isInDoubt(facts.state(), goal))
+                .flatMap(goal ->
+                        SemiSyncPlanner.nextStep(goal, input).map(step -> repair(facts, topology, goal, step)).stream())
+                .findFirst();
     }
 
-    /** Waits for newer probes of a co-primary, because the reset of a takeover's target may have come after its last one. */
-    private static ServerRepair removeRecord(ServerFacts facts, Topology topology, DurabilityPolicy durability) {
-        ServerRepair removal = facts.removal(Acknowledgers.class);
-        return durability.isManaged()
-                        && topology.member(facts.key())
-                                .filter(Member::isCoPrimary)
+    private static boolean mayWorkOn(ServerFacts facts, Topology topology) {
+        return !facts.policy(topology).scope().isObserveOnly()
+                && Claims.recoveryIn(facts.state(), topology).isEmpty();
+    }
+
+    private static boolean mayNeedOwnGoal(ServerFacts facts, Instance server) {
+        return SemiSyncVerdict.blocksApplier(server)
+                || server.semiSync().waitingCommits() > 0
+                || facts.record().has(PendingSemiSync.class);
+    }
+
+    /** The repair of the probed server's own source side, which needs no declared durability. */
+    private static Optional<SemiSyncGoal> ownGoal(ServerFacts facts, Topology topology) {
+        InstanceKey key = facts.key();
+        Instance server = facts.reachableInstance(key).orElse(null);
+        if (server == null) {
+            return Optional.empty();
+        }
+        if (server.isReadOnly()) {
+            return SemiSyncVerdict.blocksApplier(server) && mayUnblock(facts, topology)
+                    ? Optional.of(new SemiSyncGoal.Unblocked(key, replicasLeftBehind(facts, topology)))
+                    : Optional.empty();
+        }
+        if (facts.policy(topology).durability().isManaged()) {
+            return Optional.empty();
+        }
+        if (server.semiSync().isBlockingCommits()) {
+            // With GTIDs, the primary does not send again what a replica had received before its reconnect.
+            return !server.semiSync().hasTooFewReplicas() && facts.activity().hasReconnectedReplicaOf(key)
+                    ? Optional.of(new SemiSyncGoal.Released(key))
+                    : Optional.empty();
+        }
+        return facts.record()
+                .get(PendingSemiSync.class)
+                .filter(_ -> !facts.areRecoveriesDisabled() && facts.isInService(topology))
+                .map(pending -> new SemiSyncGoal.Inherited(key, pending.settings()));
+    }
+
+    /** Applies only to clusters with automatic failover, and to servers that a job has just restarted. */
+    private static boolean mayUnblock(ServerFacts facts, Topology topology) {
+        boolean hasAutomaticFailover = !facts.areRecoveriesDisabled()
+                && facts.policy(topology)
+                        .scope()
+                        .primaryFilter()
+                        .matches(topology.name(), facts.clusters().aliasOf(facts.key()));
+        return (hasAutomaticFailover || facts.record().has(PendingRestart.class))
+                // A job that has restarted the server waits for it to catch up, and a failover waits to repoint it.
+                && topology.member(facts.key())
+                        .filter(member -> !member.annotations().isInMaintenanceAt(facts.now())
+                                && member.downtimeAt(facts.now())
+                                        .map(downtime -> downtime.isSetByJob() || downtime.isLostInRecovery())
+                                        .orElse(true))
+                        .isPresent();
+    }
+
+    /** The replicas that this server had as the primary, and that its failover or takeover could not move. */
+    private static List<InstanceKey> replicasLeftBehind(ServerFacts facts, Topology topology) {
+        Optional<Instant> demotedAt =
+                FormerPrimaries.statusOf(facts.state(), facts.key()).map(ServerStatus::since);
+        return topology.replicasOf(facts.key()).stream()
+                .filter(replica -> !SemiSyncCluster.isConnected(replica))
+                .filter(replica -> demotedAt
+                                .filter(replica.observation().lastSeen().orElse(Instant.MIN)::isBefore)
                                 .isPresent()
-                ? new ServerRepair.AfterGracePeriod(Acknowledgers.TAG, MAX_DELAY, removal)
-                : removal;
+                        || facts.statuses()
+                                .of(replica.key())
+                                .filter(status ->
+                                        status.isUnresolved() && status.failed().equals(facts.key()))
+                                .isPresent())
+                .map(Member::key)
+                .toList();
+    }
+
+    /** An unreachable primary need not be the root of the topology, because its last probe can predate its promotion. */
+    private static Stream<SemiSyncGoal> goalsOfPolicy(ServerFacts facts, Topology topology) {
+        DurabilityPolicy policy = facts.policy(topology).durability();
+        Stream<SemiSyncGoal> declared = SemiSyncCluster.of(topology, policy).stream()
+                .filter(cluster -> policy.isManaged() && !awaitsProbeAfterLargeOutageFailover(facts, cluster))
+                .map(cluster -> new SemiSyncGoal.Declared(cluster.primary().key(), policy));
+        Stream<SemiSyncGoal> recorded = Stream.concat(
+                        topology.member(facts.key()).stream(), topology.sourceOf(facts.key()).stream())
+                .filter(server -> policy.isLossless() && !server.isLastCheckValid())
+                .map(server -> new SemiSyncGoal.Recorded(server.key(), policy));
+        return Stream.concat(declared, recorded);
+    }
+
+    private static ServerRepair repair(ServerFacts facts, Topology topology, SemiSyncGoal goal, SemiSyncStep step) {
+        SemiSyncCluster cluster = goal.clusterIn(topology).orElseThrow();
+        Instance source = cluster.primary();
+        boolean canWait = goal instanceof SemiSyncGoal.Declared && canWait(facts.state(), cluster, step);
+        ServerRepair repair = new ServerRepair.MaintainSemiSync(goal, topology, canWait);
+        if (canWait
+                && (isBeingDiscovered(facts, cluster)
+                        || facts.state().recoveries().isLargeOutage(facts.now()))) {
+            return new ServerRepair.AfterGracePeriod(topology.name(), MAX_DELAY, repair);
+        }
+        return switch (goal) {
+            case SemiSyncGoal.Recorded _ ->
+                new ServerRepair.AfterGracePeriod(source.key() + " unreachable", UNREACHABLE_PRIMARY_DELAY, repair);
+            case SemiSyncGoal.Released _ ->
+                new ServerRepair.AfterGracePeriod(
+                        source.gtid().executed() + " " + source.binaryLog().coordinates(),
+                        WAITING_COMMIT_DELAY,
+                        repair);
+            default -> repair;
+        };
+    }
+
+    /** Removes the stored semi-sync state of a server to which no goal applies any longer. */
+    static Optional<ServerRepair> dropObsoleteRecord(ServerFacts facts) {
+        return facts.record()
+                .get(PendingSemiSync.class)
+                .flatMap(_ -> facts.topology())
+                .flatMap(topology -> dropPendingSettings(facts, topology))
+                .or(() -> facts.record()
+                        .get(Acknowledgers.class)
+                        .flatMap(_ -> facts.topology())
+                        .flatMap(topology -> dropAcknowledgers(facts, topology)));
+    }
+
+    /** Settings that were enabled once are dropped, so that an operator can disable semi-sync later. */
+    private static Optional<ServerRepair> dropPendingSettings(ServerFacts facts, Topology topology) {
+        // A probe from before the promotion also shows a read-only replica.
+        boolean isDemoted = facts.probedSince(facts.key(), facts.firstSeenAt(PendingSemiSync.class))
+                .filter(server -> server.isReplica() && server.isReadOnly())
+                .isPresent();
+        return facts.reachableInstance(facts.key())
+                .filter(server -> !facts.statuses().isFenced(facts.key()))
+                .filter(server -> server.semiSync().sourceEnabled()
+                        || isDemoted
+                        || facts.policy(topology).durability().isManaged())
+                .map(_ -> facts.removal(PendingSemiSync.class));
+    }
+
+    /** A record that is no longer maintained would mislead a failover. */
+    private static Optional<ServerRepair> dropAcknowledgers(ServerFacts facts, Topology topology) {
+        boolean isManaged = facts.policy(topology).durability().isManaged();
+        boolean isObsolete = !isManaged
+                || isConfirmedCoPrimary(facts, topology)
+                || facts.reachableInstance(facts.key()).flatMap(Instance::group).isPresent();
+        if (!isObsolete || !mayWorkOn(facts, topology) || isPrimaryInDoubt(facts.state(), facts.key())) {
+            return Optional.empty();
+        }
+        ServerRepair removal = facts.removal(Acknowledgers.class);
+        // Wait for newer probes of a co-primary, because the reset of a takeover's target may have come after its last
+        // one.
+        boolean isCoPrimary =
+                topology.member(facts.key()).filter(Member::isCoPrimary).isPresent();
+        return Optional.of(
+                isManaged && isCoPrimary
+                        ? new ServerRepair.AfterGracePeriod(Acknowledgers.TAG, MAX_DELAY, removal)
+                        : removal);
     }
 
     /**
@@ -132,23 +280,13 @@ public final class DurabilityRules {
                         == cluster.policy().countFor(cluster.primary());
     }
 
-    private static ServerRepair repair(ServerFacts facts, SemiSyncCluster cluster, DurabilityStep step) {
-        boolean canWait = canWait(facts.state(), cluster, step);
-        ServerRepair repair = new ServerRepair.MaintainDurability(cluster, canWait);
-        return canWait
-                        && (isBeingDiscovered(facts, cluster)
-                                || facts.state().recoveries().isLargeOutage(facts.now()))
-                ? new ServerRepair.AfterGracePeriod(cluster.topology().name(), MAX_DELAY, repair)
-                : repair;
-    }
-
     /**
      * Whether the primary enforces the declared durability and commits, and the step corrects no stored record. A delay
      * then risks neither a commit nor a wrong decision of a failover.
      */
-    private static boolean canWait(ReplicatedState state, SemiSyncCluster cluster, DurabilityStep step) {
+    private static boolean canWait(ReplicatedState state, SemiSyncCluster cluster, SemiSyncStep step) {
         Instance primary = cluster.primary();
-        boolean correctsRecord = step instanceof DurabilityStep.StoreRecord
+        boolean correctsRecord = step instanceof SemiSyncStep.StoreRecord
                 && state.recordOf(primary.key()).has(Acknowledgers.class);
         return enforcesLosslessPolicy(cluster)
                 && !primary.semiSync().hasTooFewReplicas()
@@ -192,8 +330,8 @@ public final class DurabilityRules {
                         .isPresent());
     }
 
-    /** The published topology may not contain the observation that triggered the rule yet. */
-    private static Topology withLatestObservation(ServerFacts facts, Topology topology) {
+    /** The published topology may lack the observation that triggered the rule, and the latest records. */
+    private static Topology withLatestState(ServerFacts facts, Topology topology) {
         return topology.with(
                 topology.members().stream()
                         .map(member -> member.key().equals(facts.key())
@@ -201,14 +339,36 @@ public final class DurabilityRules {
                                 ? facts.observations().getOrDefault(member.key(), member.observation())
                                 : member.observation())
                         .toList(),
-                key -> topology.member(key).map(Member::annotations).orElse(Annotations.NONE));
+                facts.state().annotationsIn(topology.name()));
+    }
+
+    /** The work stores no claim, so it must ask before each statement whether a recovery has run since it began. */
+    public static Verdict mayContinue(
+            ReplicatedState state, Policies policies, ServerRepair.MaintainSemiSync repair, Instant begunAt) {
+        SemiSyncGoal goal = repair.goal();
+        boolean hasRecoveryRun = state.recoveries().recoveries().stream()
+                .filter(recovery -> recovery.ended().filter(begunAt::isAfter).isEmpty())
+                .anyMatch(recovery -> Claim.of(recovery).covers(repair.topology()));
+        if (hasRecoveryRun || isInDoubt(state, goal)) {
+            return Verdict.unknown("the primary may have changed");
+        }
+        DurabilityPolicy policy =
+                policies.of(repair.topology().name()).recovery().durability();
+        return goal.policy().isManaged() && !goal.policy().equals(policy)
+                ? Verdict.refused("the durability policy has changed")
+                : Verdict.allowed();
+    }
+
+    /** A replica that a failover waits to repoint has an unresolved status too, and must still be unblocked. */
+    private static boolean isInDoubt(ReplicatedState state, SemiSyncGoal goal) {
+        return !(goal instanceof SemiSyncGoal.Unblocked) && isPrimaryInDoubt(state, goal.source());
     }
 
     /**
      * Whether the server was or may have been replaced, or an isolated node has fenced it. Changing its semi-sync
      * settings could then report waiting commits as successful.
      */
-    public static boolean isPrimaryInDoubt(ReplicatedState state, InstanceKey primary) {
+    private static boolean isPrimaryInDoubt(ReplicatedState state, InstanceKey primary) {
         return state.recoveries().serverStatuses().isFenced(primary)
                 || state.recoveries()
                         .serverStatuses()
@@ -219,16 +379,19 @@ public final class DurabilityRules {
     }
 
     /**
-     * Why the server must be left alone; empty if it may be changed. Downtimes and disabled recoveries are no reason,
-     * because commits hang if nothing maintains semi-sync. Nor is a job, which waits for its server to be replaced as
-     * an acknowledger.
+     * Downtimes and disabled recoveries are no reason to leave a server alone, because commits hang if nothing maintains
+     * semi-sync. Nor is a job, which waits for its server to be replaced as an acknowledger.
      */
-    public static Optional<String> obstacle(ReplicatedState state, Topology topology, InstanceKey server, Instant now) {
-        return state.recoveries().serverStatuses().isFenced(server)
-                ? Optional.of(server + " is fenced")
-                : Claims.obstacles(state, ClaimPriority.REPAIR, topology, List.of(server), now)
-                        .filter(claim -> claim.priority() != ClaimPriority.JOB)
-                        .map(Claim::describe)
-                        .findFirst();
+    public static Verdict mayChange(ReplicatedState state, Topology topology, InstanceKey server, Instant now) {
+        // Client commits may still be waiting on a fenced server, and disabling semi-sync would report them as
+        // successful.
+        if (state.recoveries().serverStatuses().isFenced(server)) {
+            return Verdict.refused(server + " is fenced");
+        }
+        return Claims.obstacles(state, ClaimPriority.REPAIR, topology, List.of(server), now)
+                .filter(claim -> claim.priority() != ClaimPriority.JOB)
+                .findFirst()
+                .map(claim -> Verdict.refused(claim.describe()))
+                .orElseGet(Verdict::allowed);
     }
 }

@@ -71,12 +71,8 @@ public final class RepairRules {
         REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
         REPAIR_REPLICATION(Queue.OTHER, Trigger.PROBE),
-        SEMI_SYNC_REPLICA(Queue.OTHER, Trigger.PROBE),
-        DROP_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
-        ENABLE_PENDING_SEMI_SYNC(Queue.OTHER, Trigger.PROBE),
-        MISSING_ACKNOWLEDGER(Queue.OTHER, Trigger.PROBE),
-        DROPPED_ACKNOWLEDGEMENT(Queue.OTHER, Trigger.PROBE),
-        DURABILITY(Queue.OTHER, Trigger.CLUSTER_PROBE),
+        DROP_SEMI_SYNC_RECORD(Queue.OTHER, Trigger.PROBE),
+        SEMI_SYNC(Queue.OTHER, Trigger.CLUSTER_PROBE),
         DISCARD(Queue.DISCARD, Trigger.PROBE);
 
         private final Queue queue;
@@ -119,12 +115,8 @@ public final class RepairRules {
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
             case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
-            case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
-            case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
-            case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
-            case MISSING_ACKNOWLEDGER -> MissingAcknowledgerRule.nextRepair(facts);
-            case DROPPED_ACKNOWLEDGEMENT -> DroppedAcknowledgementRule.nextRepair(facts);
-            case DURABILITY -> DurabilityRules.nextRepair(facts);
+            case DROP_SEMI_SYNC_RECORD -> DurabilityRules.dropObsoleteRecord(facts);
+            case SEMI_SYNC -> DurabilityRules.nextRepair(facts);
         };
     }
 }

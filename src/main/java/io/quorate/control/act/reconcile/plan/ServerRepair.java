@@ -2,6 +2,7 @@ package io.quorate.control.act.reconcile.plan;
 
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.control.act.operations.plan.Operation;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
@@ -12,7 +13,6 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import io.quorate.model.intent.WritesToRestore;
@@ -69,9 +69,6 @@ public sealed interface ServerRepair {
     /** Finishes a forced reconnect that another process began. */
     record FinishReconnect(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
 
-    /** Enables replica-side semi-sync, and reconnects the replica so that the setting takes effect. */
-    record RestoreAcknowledger(InstanceKey replica, ReplicationChannel channel) implements ServerRepair {}
-
     /** @param entry holds the original timeout, and is removed afterwards */
     record RestoreNetTimeout(InstanceKey replica, RecordEntry entry, long seconds) implements ServerRepair {}
 
@@ -107,11 +104,11 @@ public sealed interface ServerRepair {
             implements ServerRepair {}
 
     /**
-     * Brings the semi-sync settings of the server's whole cluster to what its policy declares.
+     * Brings the semi-sync settings of a source and its replicas to the goal.
      *
      * @param canWait whether the work may be left to a later probe while many other clusters are worked on
      */
-    record MaintainDurability(SemiSyncCluster cluster, boolean canWait) implements ServerRepair {}
+    record MaintainSemiSync(SemiSyncGoal goal, Topology topology, boolean canWait) implements ServerRepair {}
 
     /**
      * Makes one attempt to repair a replica, unless a backup holds a lock on it.

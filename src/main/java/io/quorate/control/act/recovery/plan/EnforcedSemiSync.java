@@ -1,7 +1,7 @@
 package io.quorate.control.act.recovery.plan;
 
+import io.quorate.control.act.operations.plan.SemiSyncRule;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.plan.server.SemiSyncBalance;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.PromotionRule;
@@ -28,7 +28,7 @@ public final class EnforcedSemiSync {
                 && successor.semiSync().priority() > 0
                 && acknowledgerCount < Math.max(1, successor.semiSync().waitForReplicas());
         boolean isSuitable =
-                SemiSyncBalance.shouldAcknowledge(replica.semiSync(), rule) && !ClusterScope.isMultiSource(replica);
+                SemiSyncRule.shouldAcknowledge(replica.semiSync(), rule) && !ClusterScope.isMultiSource(replica);
         return isNeeded && isSuitable && !replica.semiSync().replicaEnabled()
                 ? Optional.of(new Step.SetSemiSync(replica.key(), Step.SetSemiSync.Side.REPLICA, true))
                 : Optional.empty();

@@ -1,12 +1,15 @@
 package io.quorate.control.act.recovery.run;
 
 import io.quorate.control.act.recovery.plan.converge.PromotionPoint;
+import io.quorate.control.diagnose.analysis.ForcedReconnect;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,6 +26,14 @@ public final class RecoveryActivity {
     private final FenceAttempts fences = new FenceAttempts();
     private final BiConsumer<String, Duration> phaseDurationListener;
     private volatile Function<InstanceKey, RecoveryProxies> proxyLookup = server -> RecoveryProxies.NONE;
+    private volatile Reconnector reconnector = (replica, channel, onEnded) -> false;
+
+    /** Starts a forced reconnect in the background, so that a changed setting takes effect. */
+    @FunctionalInterface
+    public interface Reconnector {
+        /** Returns false if the replica must not be reconnected now. */
+        boolean start(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded);
+    }
 
     /** @param phaseDurationListener receives the duration of each phase of a failover; must not block */
     public RecoveryActivity(BiConsumer<String, Duration> phaseDurationListener) {
@@ -41,6 +52,15 @@ public final class RecoveryActivity {
     /** The proxies of the server's cluster, for use by one recovery. Does not block. */
     public RecoveryProxies proxiesOf(InstanceKey server) {
         return proxyLookup.apply(server);
+    }
+
+    /** Called once the node has a reconciler, which finishes interrupted reconnects. */
+    public void setReconnector(Reconnector newReconnector) {
+        reconnector = newReconnector;
+    }
+
+    public Reconnector reconnector() {
+        return reconnector;
     }
 
     public void phaseEnded(String phase, Duration duration) {

@@ -12,6 +12,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
+import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class FakeServer {
 
     final InstanceKey key;
     volatile Optional<Boolean> isSemiSyncSource = Optional.empty();
+    volatile Optional<Boolean> isSemiSyncReplica = Optional.empty();
     private final Instance instance;
     private final List<String> calls = new ArrayList<>();
     private final Map<String, Runnable> actionsByCall = new HashMap<>();
@@ -365,7 +367,7 @@ public final class FakeServer {
                         instance.gtid().errant()),
                 currentStatus.channels(),
                 instance.lag(),
-                instance.semiSync(),
+                isSemiSyncReplica.map(this::semiSyncAsReplica).orElse(instance.semiSync()),
                 instance.group(),
                 instance.replicas(),
                 instance.location(),
@@ -377,6 +379,23 @@ public final class FakeServer {
                 instance.impairments(),
                 instance.events(),
                 instance.settings());
+    }
+
+    private SemiSync semiSyncAsReplica(boolean isEnabled) {
+        SemiSync initial = instance.semiSync();
+        return new SemiSync(
+                initial.isAvailable(),
+                initial.sourceEnabled(),
+                initial.sourceActive(),
+                initial.sourceTimeout(),
+                initial.waitForReplicas(),
+                initial.waitsWithoutReplicas(),
+                initial.sourceClients(),
+                initial.waitingCommits(),
+                isEnabled,
+                isEnabled,
+                initial.priority(),
+                initial.isLossless());
     }
 
     synchronized boolean isUp() {

@@ -313,6 +313,7 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void setSemiSyncReplica(boolean enabled) throws ServerException {
             server.beginCall("setSemiSyncReplica " + enabled);
+            server.isSemiSyncReplica = Optional.of(enabled);
         }
 
         @Override

@@ -81,7 +81,7 @@ class DurabilityRulesTest {
                 Optional.empty(),
                 Map.of(),
                 Topologies.NOW);
-        return DurabilityRules.nextRepair(facts);
+        return DurabilityRules.dropObsoleteRecord(facts).or(() -> DurabilityRules.nextRepair(facts));
     }
 
     @ParameterizedTest
@@ -155,7 +155,14 @@ class DurabilityRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ACK, true", "'', false", "ACK io-error, false", "ACK stopped, false", "ACK refused, false"})
+    @CsvSource({
+        "ACK, true",
+        "'', false",
+        "ACK io-error, false",
+        "ACK stopped, false",
+        "ACK refused, false",
+        "ACK semi-sync-source, false"
+    })
     void aReplicaIsUnchangedOnlyIfItStillReplicatesWithTheSameSemiSync(String keywords, boolean isUnchanged) {
         Observation acknowledging = replica("ACK");
         Observation other = replica(keywords);

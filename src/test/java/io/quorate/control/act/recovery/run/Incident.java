@@ -64,6 +64,7 @@ public final class Incident {
     /** The reason why other nodes dispute the failure; empty if they do not. */
     volatile Optional<String> disputeReason = Optional.empty();
 
+    private final RecoveryActivity activity = new RecoveryActivity((phase, duration) -> {});
     private final ExecutorService executor;
     private final Topology topology;
     private volatile Optional<RecoveryRunner> runner = Optional.empty();
@@ -171,7 +172,7 @@ public final class Incident {
                 "mysql/master",
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
-                new RecoveryActivity((phase, duration) -> {}),
+                activity,
                 failure -> disputeReason);
     }
 

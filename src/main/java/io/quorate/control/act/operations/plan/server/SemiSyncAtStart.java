@@ -78,7 +78,7 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         }
         PromotionRule rule =
                 planContext.member(replica.key()).map(Member::promotionRule).orElse(PromotionRule.NEUTRAL);
-        return Optional.of(SemiSyncBalance.shouldAcknowledge(replica.instance().semiSync(), rule));
+        return Optional.of(SemiSyncRule.shouldAcknowledge(replica.instance().semiSync(), rule));
     }
 
     /**
@@ -95,14 +95,14 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
                     + " should be a semi-sync replica");
             return Optional.empty();
         }
-        SemiSync sourceSemiSync = source.get().semiSync();
-        SemiSyncBalance balance = SemiSyncBalance.of(planContext.replicasOf(replica.source()), replica.key());
-        List<SemiSyncBalance.SemiSyncChange> changes = planContext.policy().semiSync() == SemiSyncRule.EXACT
-                ? balance.changesToEnableExactly(sourceSemiSync.waitForReplicas())
-                : balance.changesToEnableAtLeast(sourceSemiSync.waitForReplicas(), sourceSemiSync.sourceClients());
-        return changes.stream()
-                .filter(change -> change.key().equals(replica.key()))
-                .map(SemiSyncBalance.SemiSyncChange::enable)
-                .findFirst();
+        List<Member> running = planContext.replicasOf(replica.source()).stream()
+                .filter(other -> other.isLastCheckValid()
+                        && (other.isReplicating() || other.key().equals(replica.key())))
+                .toList();
+        return Optional.of(planContext
+                .policy()
+                .semiSync()
+                .choose(running, source.get().semiSync())
+                .contains(replica.key()));
     }
 }

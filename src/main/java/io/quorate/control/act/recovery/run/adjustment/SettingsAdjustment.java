@@ -1,16 +1,12 @@
 package io.quorate.control.act.recovery.run.adjustment;
 
-import io.quorate.config.hooks.HookPoint;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.FormerPrimaries;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
-import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
@@ -21,13 +17,11 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.RequiredGtids;
-import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,14 +59,6 @@ public final class SettingsAdjustment implements Procedure {
         return progress.failureResult();
     }
 
-    /** The pre-failover hooks are skipped when only semi-sync is adjusted, because no server fails over. */
-    @Override
-    public List<HookPoint> preHooks() {
-        return context.request().kind().equals(Optional.of(RecoveryKind.SEMI_SYNC))
-                ? List.of()
-                : List.of(HookPoint.PRE_FAILOVER);
-    }
-
     @Override
     public ProcedureResult run() {
         Topology probedTopology = context.probes().withCurrentRole(probe(), primary);
@@ -101,11 +87,7 @@ public final class SettingsAdjustment implements Procedure {
 
     /** A new leader may not have seen these replicas move yet, and they may hold commits that the primary has lost. */
     private Stream<InstanceKey> unseenAcknowledgers(Topology topology) {
-        return topology
-                .member(primary)
-                .filter(server -> context.request().kind().equals(Optional.of(RecoveryKind.WRITABILITY)))
-                .flatMap(Acknowledgers::of)
-                .stream()
+        return topology.member(primary).flatMap(Acknowledgers::of).stream()
                 .flatMap(record -> record.servers().stream())
                 .filter(key -> topology.member(key).isEmpty());
     }
@@ -117,31 +99,7 @@ public final class SettingsAdjustment implements Procedure {
                 context.tasks().instant()));
     }
 
-    /** Records the replicas whose I/O thread the plan restarts, so that the leader starts one that is left stopped. */
-    private Optional<String> commitIntent(Plan plan, Topology probedTopology) {
-        List<InstanceKey> replicas = plan.steps().stream()
-                .filter(Step.StopReplication.class::isInstance)
-                .map(Step::key)
-                .distinct()
-                .toList();
-        if (replicas.isEmpty() || !context.services().log().supports(Formats.V7)) {
-            return Optional.empty();
-        }
-        for (InstanceKey key : replicas) {
-            Instance replica =
-                    probedTopology.member(key).flatMap(Member::instance).orElseThrow();
-            replica.channel()
-                    .ifPresent(channel -> context.intent().add(replica, ServerIntent.Threads.startedIn(channel)));
-        }
-        context.intent().proposeStop(replicas);
-        return context.intent().awaitCommit();
-    }
-
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
-        Optional<String> commitError = commitIntent(plan, probedTopology);
-        if (commitError.isPresent()) {
-            return new ProcedureResult(failed("interrupted: " + commitError.get()), commitError);
-        }
         PlanReport report = context.run(
                 plan,
                 context.guard(),
@@ -152,11 +110,6 @@ public final class SettingsAdjustment implements Procedure {
                         .withOtherWriters(
                                 formerPrimaries(probedTopology), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
         progress.addParticipants(report);
-        context.intent()
-                .settle(report.servers().stream()
-                        .filter(steps -> steps.hasCompleted(Step.StartReplication.class))
-                        .map(ServerStepsReport::key)
-                        .toList());
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {
             return new ProcedureResult(

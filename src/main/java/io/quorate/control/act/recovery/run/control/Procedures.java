@@ -9,6 +9,7 @@ import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.adjustment.SettingsAdjustment;
 import io.quorate.control.act.recovery.run.failover.PrimaryFailover;
 import io.quorate.control.act.recovery.run.relocation.Relocation;
+import io.quorate.control.act.recovery.run.semisync.SemiSyncRecovery;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
@@ -32,10 +33,10 @@ final class Procedures {
             case PRIMARY, CO_PRIMARY -> new PrimaryFailover(context);
             case INTERMEDIATE_SOURCE -> new Relocation(context, new IntermediatePlanner());
             case GROUP_MEMBER -> new Relocation(context, new GroupMemberPlanner());
-            case SEMI_SYNC, WRITABILITY, TAKEOVER ->
-                Adjustment.of(kind, request.failure(), context.policy())
-                        .map(adjustment -> new SettingsAdjustment(context, adjustment))
-                        .orElseThrow(() -> new IllegalArgumentException("no recovery procedure for " + kind));
+            case SEMI_SYNC -> new SemiSyncRecovery(context);
+            case WRITABILITY ->
+                new SettingsAdjustment(context, Adjustment.of(request.failure().key(), context.policy()));
+            case TAKEOVER -> throw new IllegalArgumentException("no recovery procedure for " + kind);
         };
     }
 

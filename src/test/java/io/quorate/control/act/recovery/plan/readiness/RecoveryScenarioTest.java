@@ -14,6 +14,8 @@ import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.ReplicaRanking;
 import io.quorate.control.act.operations.plan.SemiSyncRule;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.recovery.plan.CandidateVerdict;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.Constraints;
@@ -21,6 +23,9 @@ import io.quorate.control.act.recovery.plan.RecoveryPolicy.LostServers;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncPlanner;
+import io.quorate.control.act.recovery.plan.semisync.SemiSyncStep;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.control.diagnose.analysis.Scenario;
 import io.quorate.model.FailureSummary;
@@ -28,6 +33,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
 import io.quorate.model.nodes.NodesReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,8 +125,20 @@ class RecoveryScenarioTest {
         RecoveryPolicy policy = policy(scenario);
         PlanContext planContext =
                 new PlanContext(scenario.topology(), policy.otherFailures().operationPolicy(), Topologies.NOW);
-        return Adjustment.of(kind, failure, policy)
-                .orElseThrow()
+        if (kind == RecoveryKind.SEMI_SYNC) {
+            Topology topology = scenario.topology();
+            SemiSyncStep.ServerChange first = (SemiSyncStep.ServerChange) SemiSyncPlanner.nextStep(
+                            SemiSyncGoal.ByPriority.choose(
+                                    topology,
+                                    failure.key(),
+                                    planContext.policy().semiSync()),
+                            new SemiSyncPlanner.Input(topology, Optional.empty(), _ -> true, Map.of(), Topologies.NOW))
+                    .orElseThrow();
+            return Plan.of(Stage.of(
+                    "The first change",
+                    new ServerSteps(first.server(), ServerSteps.FailurePolicy.ABORT, first.steps())));
+        }
+        return Adjustment.of(failure.key(), policy)
                 .plan(planContext)
                 .fold(ready -> ready.plan(), refusal -> Plan.EMPTY);
     }

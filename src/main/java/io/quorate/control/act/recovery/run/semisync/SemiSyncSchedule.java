@@ -1,4 +1,4 @@
-package io.quorate.control.act.reconcile;
+package io.quorate.control.act.recovery.run.semisync;
 
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Allows one {@link DurabilityAction} for each primary at a time, and delays changes that failed. Thread-safe. */
-final class DurabilitySchedule {
+/** Allows one {@link SemiSyncExecutor} for each source at a time, and delays changes that failed. Thread-safe. */
+public final class SemiSyncSchedule {
 
     static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -35,7 +35,7 @@ final class DurabilitySchedule {
      * @param canWait refuses the start while many actions are running. Hundreds at once, as after the discovery of a
      *     fleet, would exceed their timeouts and mistake healthy replicas for failed ones.
      */
-    synchronized boolean tryStart(InstanceKey primary, boolean canWait, Instant now) {
+    public synchronized boolean tryStart(InstanceKey primary, boolean canWait, Instant now) {
         nextStartByPrimary.values().removeIf(now::isAfter);
         if (canWait && Collections.frequency(nextStartByPrimary.values(), Instant.MAX) >= MAX_RUNNING_ACTIONS) {
             return false;
@@ -43,7 +43,7 @@ final class DurabilitySchedule {
         return nextStartByPrimary.putIfAbsent(primary, Instant.MAX) == null;
     }
 
-    synchronized void end(InstanceKey primary, Instant now) {
+    public synchronized void end(InstanceKey primary, Instant now) {
         nextStartByPrimary.put(primary, now.plus(PAUSE_BETWEEN_ACTIONS));
     }
 

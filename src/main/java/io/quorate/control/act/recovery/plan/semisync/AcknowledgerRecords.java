@@ -1,6 +1,6 @@
-package io.quorate.control.act.reconcile.plan;
+package io.quorate.control.act.recovery.plan.semisync;
 
-import static io.quorate.control.act.reconcile.plan.DurabilityPlanner.keys;
+import static io.quorate.control.act.recovery.plan.semisync.SemiSyncTarget.keys;
 
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
@@ -54,7 +54,7 @@ record AcknowledgerRecords(
      * been true at the earlier probe, which covers the commits since. The commits before that probe are covered once
      * enough of the remaining replicas have received them.
      */
-    Optional<DurabilityStep> strengthen(Acknowledgers record, Optional<SemiSyncCluster> earlier) {
+    Optional<SemiSyncStep> strengthen(Acknowledgers record, Optional<SemiSyncCluster> earlier) {
         int count = SemiSyncVerdict.of(cluster.primary()).guaranteedCount();
         SortedSet<InstanceKey> servers = serversToKeep(cluster, record);
         earlier.ifPresent(before -> servers.addAll(serversToKeep(before, record)));
@@ -68,20 +68,20 @@ record AcknowledgerRecords(
             return Optional.empty();
         }
         if (earlier.isEmpty()) {
-            return Optional.of(new DurabilityStep.ProbeAgain());
+            return Optional.of(new SemiSyncStep.ProbeAgain());
         }
         Instance primaryBefore = earlier.get().primary();
         boolean isProven = SemiSyncVerdict.of(primaryBefore).guaranteedCount() >= count
                 && !earlier.get().hasUnknownClients()
                 && countReceived(cluster.acknowledging(), primaryBefore) >= count;
-        return isProven ? Optional.of(new DurabilityStep.StoreRecord(stronger)) : Optional.empty();
+        return isProven ? Optional.of(new SemiSyncStep.StoreRecord(stronger)) : Optional.empty();
     }
 
     /**
      * The primary stays connected to a frozen replica until the socket's buffers are full, which can take hours. That
      * replica may hold the only copy of a commit meanwhile, so no failover would be possible.
      */
-    Optional<DurabilityStep> disconnectSilent(Acknowledgers record) {
+    Optional<SemiSyncStep> disconnectSilent(Acknowledgers record) {
         boolean isUseful = record.isGuaranteed()
                 && cluster.hasOtherClients()
                 && cluster.acknowledging().size() >= cluster.awaitedCount();
@@ -90,7 +90,7 @@ record AcknowledgerRecords(
                 .filter(replica -> !wasDisconnectedInThisOutage(replica) && isSilentForGood(replica))
                 .findFirst()
                 .flatMap(replica -> replica.instance()
-                        .map(server -> new DurabilityStep.Disconnect(
+                        .map(server -> new SemiSyncStep.Disconnect(
                                 server,
                                 ReplicaStall.of(replica)
                                         .map(ReplicaStall::describe)

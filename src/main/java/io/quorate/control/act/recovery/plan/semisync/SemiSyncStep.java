@@ -1,4 +1,4 @@
-package io.quorate.control.act.reconcile.plan;
+package io.quorate.control.act.recovery.plan.semisync;
 
 import io.quorate.base.text.Plurals;
 import io.quorate.control.act.operations.plan.SettingStep.ConfigureSemiSync;
@@ -12,29 +12,33 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.health.SemiSyncCluster;
+import io.quorate.model.health.SemiSyncVerdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** One step towards the declared durability of a cluster. */
-public sealed interface DurabilityStep {
+/** One step towards a {@link SemiSyncTarget}. */
+public sealed interface SemiSyncStep {
 
     /** Stores the primary's record. */
-    record StoreRecord(Acknowledgers acknowledgers) implements DurabilityStep {}
+    record StoreRecord(Acknowledgers acknowledgers) implements SemiSyncStep {}
 
-    record RemoveRecord(InstanceKey server) implements DurabilityStep {}
+    record RemoveRecord(InstanceKey server, Acknowledgers acknowledgers) implements SemiSyncStep {}
 
     /** Replaces the settings that the restarted primary is to get back. */
-    record StoreRole(InstanceKey primary, PrimaryRole role) implements DurabilityStep {}
+    record StoreRole(PrimaryRole role) implements SemiSyncStep {}
 
     /** Waits briefly and probes again, because the next decision compares two probes. */
-    record ProbeAgain() implements DurabilityStep {}
+    record ProbeAgain() implements SemiSyncStep {}
 
     /**
      * Ends the primary's connection to a replica, so that the replica can leave the record.
      *
      * @param reason a clause for the audit log
      */
-    record Disconnect(Instance replica, String reason) implements DurabilityStep {}
+    record Disconnect(Instance replica, String reason) implements SemiSyncStep {}
 
     /**
      * Changes one server.
@@ -48,35 +52,53 @@ public sealed interface DurabilityStep {
             String message,
             Optional<Acknowledgers> recordFirst,
             Optional<ReplicationChannel> channelToReconnect)
-            implements DurabilityStep {
+            implements SemiSyncStep {
 
         public InstanceKey server() {
             return steps.get(0).key();
         }
     }
 
-    private static DurabilityStep change(String message, Step... steps) {
+    /** Makes a decision that compares two probes, or asks for the second probe. */
+    static Optional<SemiSyncStep> compareWith(
+            Optional<SemiSyncCluster> earlier, Function<SemiSyncCluster, Optional<SemiSyncStep>> decision) {
+        return earlier.map(decision).orElseGet(() -> Optional.of(new ProbeAgain()));
+    }
+
+    private static SemiSyncStep change(String message, Step... steps) {
         return new ServerChange(List.of(steps), message, Optional.empty(), Optional.empty());
     }
 
-    static DurabilityStep loadPlugins(InstanceKey server) {
+    static SemiSyncStep loadPlugins(InstanceKey server) {
         return change("Loaded the semi-sync plugins on " + server, new PrepareSemiSync(server, true));
     }
 
     /** Sets the source-side variables of a replica for a later promotion, without enabling the source side. */
-    static DurabilityStep presetSource(InstanceKey server) {
+    static SemiSyncStep presetSource(InstanceKey server) {
         return change(
                 "",
                 new PrepareSemiSync(server, false),
                 new ConfigureSemiSync(server, DurabilityPolicy.sourceSettings(1)));
     }
 
-    static DurabilityStep disableSource(InstanceKey server) {
-        return change("Disabled source-side semi-sync on " + server, new SetSemiSync(server, Side.SOURCE, false));
+    static SemiSyncStep disableSource(Instance server) {
+        String advice = SemiSyncVerdict.blocksApplier(server)
+                ? ", where it blocked the applier; remove the setting from its option file and persisted variables"
+                : "";
+        return change(
+                "Disabled source-side semi-sync on " + server.key() + advice,
+                new SetSemiSync(server.key(), Side.SOURCE, false));
+    }
+
+    static SemiSyncStep enableSource(InstanceKey primary, SemiSyncSettings settings) {
+        return change(
+                "Enabled semi-sync on " + primary + ", which now has enough acknowledging replicas",
+                new ConfigureSemiSync(primary, settings),
+                new SetSemiSync(primary, Side.SOURCE, true));
     }
 
     /** Makes the primary's commits wait for this many replicas. The count 0 disables semi-sync. */
-    static DurabilityStep waitForReplicas(InstanceKey primary, int count, Acknowledgers record) {
+    static SemiSyncStep waitForReplicas(InstanceKey primary, int count, Acknowledgers record) {
         Step enable = new SetSemiSync(primary, Side.SOURCE, count > 0);
         // The primary is prepared too, because a takeover can make it a semi-sync replica.
         return new ServerChange(
@@ -93,20 +115,22 @@ public sealed interface DurabilityStep {
                 Optional.empty());
     }
 
-    static DurabilityStep release(Step step) {
+    static SemiSyncStep release(Step step) {
         return change(
                 "Released the commits of " + step.key() + " that waited although replicas had received them", step);
     }
 
-    static DurabilityStep enableReplica(InstanceKey replica, ReplicationChannel channel, Acknowledgers record) {
+    /** @param record the source's record with this replica; only a lossless primary has one */
+    static SemiSyncStep enableReplica(InstanceKey replica, ReplicationChannel channel, Optional<Acknowledgers> record) {
+        Step enable = new SetSemiSync(replica, Side.REPLICA, true);
         return new ServerChange(
-                List.of(new PrepareSemiSync(replica, false), new SetSemiSync(replica, Side.REPLICA, true)),
+                record.isPresent() ? List.of(new PrepareSemiSync(replica, false), enable) : List.of(enable),
                 "Enabled replica-side semi-sync on " + replica,
-                Optional.of(record),
+                record,
                 Optional.of(channel));
     }
 
-    static DurabilityStep disableReplica(InstanceKey replica, Optional<ReplicationChannel> channelToReconnect) {
+    static SemiSyncStep disableReplica(InstanceKey replica, Optional<ReplicationChannel> channelToReconnect) {
         return new ServerChange(
                 List.of(new SetSemiSync(replica, Side.REPLICA, false)),
                 "Disabled replica-side semi-sync on " + replica,
