@@ -210,10 +210,10 @@ public final class LeaderProxy {
                 failure);
     }
 
-    /** Whether the connection was never established, so that nothing was sent. */
+    /** Whether the connection was never established. Akka has no type for that, but names the command that failed. */
     private static boolean isConnectFailure(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
-        return message.contains("Connect") || failure.getCause() instanceof java.net.ConnectException;
+        return message.startsWith("Tcp command [Connect(") || failure.getCause() instanceof java.net.ConnectException;
     }
 
     private static HttpRequest forwardedRequest(HttpRequest request, String leaderUri, String localNodeId) {

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests forwarding from a follower to its leader over sockets. */
 class LeaderProxyTest {
@@ -280,12 +282,14 @@ class LeaderProxyTest {
         assertThat(get("/api/tag/db1/3306?tag=x=1")).startsWith("HTTP/1.1 503").contains("cannot be reached");
     }
 
-    @Test
-    void brokenConnectionReportsAnUnknownOutcome() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void brokenConnectionReportsAnUnknownOutcome(boolean isReset) throws IOException {
         try (ServerSocket silentServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             setLeaderPort(silentServer.getLocalPort());
             Thread connectionCloser = new Thread(() -> {
                 try (var acceptedConnection = silentServer.accept()) {
+                    acceptedConnection.setSoLinger(isReset, 0);
                     acceptedConnection.getInputStream().read();
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
