@@ -30,7 +30,7 @@ final class JobSetup {
 
         @Override
         public Optional<String> forecast(Job job, ClusterView cluster) {
-            return planning.forecast(job, cluster);
+            return planning.forecast(job, cluster).objection();
         }
     }
 

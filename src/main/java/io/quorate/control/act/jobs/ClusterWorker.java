@@ -10,6 +10,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -32,13 +33,16 @@ final class ClusterWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWorker.class);
 
-    /** A surprise must last this long to stop the job. Findings lag behind a step, and behind a change of leader. */
+    /** An objection must last this long to stop the job. Findings lag behind a step, and behind a change of leader. */
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(15);
 
     /** How long to wait for a running takeover, which the next leader may first have to resume. */
     private static final Duration TAKEOVER_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    private static final Verdict UNKNOWN_CLUSTER =
+            Verdict.unknown("Quorate no longer knows the cluster or its primary");
 
     private final JobClusterContext.Assignment assignment;
     private final JobClusterContext context;
@@ -74,13 +78,14 @@ final class ClusterWorker {
             return;
         }
         // The rights are checked on both sides of the wait: before it to stop at once, and after it to be current.
-        Optional<String> surprise =
-                lackOfRights().or(() -> awaitExpectedState(index)).or(this::lackOfRights);
+        Verdict verdict = checkRights() instanceof Verdict.Refused denial
+                ? denial
+                : awaitExpectedState(index).and(this::checkRights);
         if (!mayRun()) {
             return;
         }
-        if (surprise.isPresent()) {
-            String reason = "before the step '" + step(index).description() + "': " + surprise.get();
+        if (verdict instanceof Verdict.Objection objection) {
+            String reason = "before the step '" + step(index).description() + "': " + objection.reason();
             require(context.commit(new JobChange.StopJob(
                     assignment.jobId(), assignment.clusterId(), index, reason, context.tasks.instant())));
             return;
@@ -93,22 +98,20 @@ final class ClusterWorker {
     }
 
     /**
-     * Why the job's sender may no longer order the next step. A server that is out of service is returned regardless,
+     * Whether the job's sender may still order the next step. A server that is out of service is returned regardless,
      * because stopping would leave the cluster worse off.
      */
-    private Optional<String> lackOfRights() {
+    private Verdict checkRights() {
         if (!context.work().serversOutOfService().isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
-        // While the cluster is unknown, findSurprise keeps the step from beginning.
-        return context.view()
-                .flatMap(view -> view.topology().primary())
-                .flatMap(primary -> assignment
+        return context.cluster()
+                .map(cluster -> assignment
                         .services()
-                        .rights()
-                        .denialOnClusterOf(context.job().principal(), primary.key()))
-                .map(denial ->
-                        denial + "; cancel the job and start a new one, or resume it if the role is granted again");
+                        .checkRights(context.job(), cluster)
+                        .withReason(denial -> denial
+                                + "; cancel the job and start a new one, or resume it if the role is granted again"))
+                .orElse(UNKNOWN_CLUSTER);
     }
 
     private StepResult runStep(StepAttempt attempt) {
@@ -144,26 +147,26 @@ final class ClusterWorker {
         return result.isPresent();
     }
 
-    /** Returns the surprise that did not go away. Returns early if the job may no longer run. */
-    private Optional<String> awaitExpectedState(int index) {
+    /** Waits for an objection to go away. Returns early if the job may no longer run. */
+    private Verdict awaitExpectedState(int index) {
         Deadline deadline = context.tasks.deadline(SETTLE_TIMEOUT);
         while (true) {
-            Optional<String> surprise;
+            Verdict verdict;
             try {
-                surprise = findSurprise(step(index));
+                verdict = checkCluster(step(index));
             } catch (JobInterrupted e) {
                 throw e;
             } catch (RuntimeException e) {
-                return Optional.of(describeError(e));
+                return Verdict.unknown(describeError(e));
             }
-            if (surprise.isEmpty() || deadline.isExpired() || !mayRun()) {
-                return surprise;
+            if (verdict.isAllowed() || deadline.isExpired() || !mayRun()) {
+                return verdict;
             }
             context.sleep(CHECK_INTERVAL);
         }
     }
 
-    private Optional<String> findSurprise(JobStep step) {
+    private Verdict checkCluster(JobStep step) {
         JobCluster work = context.work();
         Set<InstanceKey> unconfirmed =
                 StepCheck.serversOutDuring(work, step).isEmpty() ? Set.of() : probeServersInService(work);
@@ -171,16 +174,17 @@ final class ClusterWorker {
         ClusterSnapshot cluster =
                 view == null ? null : assignment.services().snapshotOf(view).orElse(null);
         if (view == null || cluster == null) {
-            return Optional.of("Quorate no longer knows the cluster or its primary");
+            return UNKNOWN_CLUSTER;
         }
         List<Finding> findings = assignment.services().findings().apply(view).stream()
                 .filter(finding -> !definition.expects(finding, work))
                 .toList();
-        return StepCheck.surprise(cluster, work, findings, unconfirmed)
-                .or(() -> definition.planner().obstacles(context.job().request(), cluster, step).stream()
-                        .filter(obstacle -> !step.progress().hasBegun())
-                        .findFirst())
-                .or(() -> context.runningRecovery().map(JobClusterContext::describeRunning));
+        return StepCheck.check(cluster, work, findings, unconfirmed)
+                .and(() -> step.progress().hasBegun()
+                        ? Verdict.allowed()
+                        : StepCheck.refuseFirst(
+                                definition.planner().obstacles(context.job().request(), cluster, step).stream()))
+                .and(context::checkNoRecovery);
     }
 
     /** The last regular probe may be seconds old, too old to take a server down on. Returns those that fail now. */

@@ -16,6 +16,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -135,7 +136,9 @@ class JobClusterContext implements JobContext {
                 .or(() -> Claims.recoveryOn(state, work().expectedPrimary()));
     }
 
-    static String describeRunning(RecoveryRecord recovery) {
-        return Claim.of(recovery).describe();
+    Verdict checkNoRecovery() {
+        return runningRecovery()
+                .map(recovery -> Verdict.refused(Claim.of(recovery).describe()))
+                .orElseGet(Verdict::allowed);
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
@@ -19,7 +20,6 @@ import io.quorate.model.jobs.JobPreview;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,18 +84,19 @@ public final class JobPlanning {
         return new JobPreview(request, planId(request, entries), List.of(), entries);
     }
 
-    /** Why the scheduled job would stop on the cluster, unless something changes before its time. Queries no server. */
-    public Optional<String> forecast(Job job, ClusterView view) {
-        Instant startTime = job.request().schedule().orElseThrow().at();
-        return services.snapshotOf(view)
-                .flatMap(cluster -> services.rights()
-                        .denialOnClusterOf(job.principal(), cluster.primary().key())
-                        .or(() -> services.definitionOf(job.kind())
-                                .flatMap(definition -> StepCheck.forecast(
-                                        cluster.notBefore(startTime),
-                                        job.cluster(cluster.id()).orElseThrow(),
-                                        job.request(),
-                                        definition.planner()))));
+    /** Whether the scheduled job could run on the cluster, if nothing changes before its time. Queries no server. */
+    public Verdict forecast(Job job, ClusterView view) {
+        ClusterSnapshot cluster = services.snapshotOf(view).orElse(null);
+        JobDefinition definition = services.definitionOf(job.kind()).orElse(null);
+        if (cluster == null || definition == null) {
+            return Verdict.unknown("this node does not know the cluster's primary, or the kind of job");
+        }
+        return services.checkRights(job, cluster)
+                .and(() -> StepCheck.forecast(
+                        cluster.notBefore(job.request().schedule().orElseThrow().at()),
+                        job.cluster(cluster.id()).orElseThrow(),
+                        job.request(),
+                        definition.planner()));
     }
 
     private static JobPreview invalid(JobRequest request, List<String> problems) {
@@ -154,7 +155,7 @@ public final class JobPlanning {
             }
         });
         if (obstacles.isEmpty()) {
-            StepCheck.surprise(cluster, work, findings, Set.of()).ifPresent(obstacles::add);
+            StepCheck.check(cluster, work, findings, Set.of()).objection().ifPresent(obstacles::add);
         }
         if (obstacles.isEmpty()) {
             obstacles.addAll(definition.preflight(request, cluster, plan.steps()));

@@ -11,7 +11,9 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.users.RightsCheck;
 import java.util.List;
@@ -56,6 +58,13 @@ public record JobServices(
                         recovery.policies().of(cluster.name()),
                         registry().jobs(),
                         recovery.tasks().instant()));
+    }
+
+    /** Whether the job's sender may order work on the cluster. */
+    Verdict checkRights(Job job, ClusterSnapshot cluster) {
+        return rights.denialOnClusterOf(job.principal(), cluster.primary().key())
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     RecoveryOutcome takeOver(ClusterView cluster, TakeoverRequest request, boolean isDryRun) {

@@ -4,10 +4,10 @@ import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.jobs.plan.ClusterSnapshot;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.model.jobs.WorkState;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -67,21 +67,21 @@ final class StepAttempt extends JobClusterContext implements StepContext {
     }
 
     @Override
-    public Optional<String> primaryFailure() {
-        return runningRecovery().map(JobClusterContext::describeRunning).or(() -> {
+    public Verdict checkPrimary() {
+        return checkNoRecovery().and(() -> {
             ClusterSnapshot cluster = cluster().orElse(null);
             if (cluster == null) {
-                return Optional.of("the cluster has no known primary");
+                return Verdict.unknown("the cluster has no known primary");
             }
             InstanceKey primary = cluster.primary().key();
             boolean isPromotedByStep =
                     step().effect() == JobStep.Effect.PROMOTES_SERVER && primary.equals(step().server());
             if (!primary.equals(work().expectedPrimary()) && !isPromotedByStep) {
-                return Optional.of(primary + " has replaced the primary " + work().expectedPrimary());
+                return Verdict.refused(primary + " has replaced the primary " + work().expectedPrimary());
             }
             return cluster.primary().isLastCheckValid()
-                    ? Optional.empty()
-                    : Optional.of("the primary " + primary + " is unreachable");
+                    ? Verdict.allowed()
+                    : Verdict.unknown("the primary " + primary + " is unreachable");
         });
     }
 }

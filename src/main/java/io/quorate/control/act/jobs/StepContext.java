@@ -1,8 +1,8 @@
 package io.quorate.control.act.jobs;
 
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.JobStep;
 import java.util.Map;
-import java.util.Optional;
 
 /** What a job may use while it runs one step. */
 public interface StepContext extends JobContext {
@@ -22,9 +22,6 @@ public interface StepContext extends JobContext {
      */
     StepResult takeOver();
 
-    /**
-     * Describes a failure of the cluster's primary, or a recovery in the cluster. A step that waits long should stop
-     * when there is one.
-     */
-    Optional<String> primaryFailure();
+    /** Objects if the cluster's primary has failed, or a recovery is running. A step that waits long should then stop. */
+    Verdict checkPrimary();
 }

@@ -2,11 +2,13 @@ package io.quorate.control.act.jobs.drill;
 
 import io.quorate.adapters.mysql.CanaryConnection;
 import io.quorate.adapters.mysql.ServerGateways;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.config.keys.DrillKeys;
 import io.quorate.control.act.jobs.plan.ClusterSnapshot;
 import io.quorate.control.act.jobs.plan.drill.DrillResult;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TableName;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,11 @@ record CanaryAccess(ServerGateways gateways, InstanceKey member, TableName table
                 cluster.primary().key(),
                 TableName.parse(cluster.policy().values().get(DrillKeys.TABLE)).orElseThrow(),
                 writerAddresses.stream().findFirst());
+    }
+
+    /** Whether the canary may use its table on the connected server. */
+    static Verdict checkTable(CanaryConnection connection) throws ServerException {
+        return connection.obstacle().map(Verdict::refused).orElseGet(Verdict::allowed);
     }
 
     CanaryConnection connect(InstanceKey address) {

@@ -13,6 +13,7 @@ import io.quorate.control.act.jobs.plan.JobPlanner;
 import io.quorate.control.act.jobs.plan.drill.DrillPlanner;
 import io.quorate.control.act.jobs.plan.drill.DrillResult;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
@@ -52,16 +53,16 @@ public final class DrillJob implements JobDefinition {
         CanaryAccess access = access(cluster);
         Stream<InstanceKey> servers = steps.stream().map(JobStep::server).distinct();
         return Stream.concat(servers, access.proxy().stream())
-                .flatMap(address -> obstacle(access, address).stream())
+                .flatMap(address -> checkTable(access, address).objection().stream())
                 .distinct()
                 .toList();
     }
 
-    private static Optional<String> obstacle(CanaryAccess access, InstanceKey address) {
+    private static Verdict checkTable(CanaryAccess access, InstanceKey address) {
         try (CanaryConnection connection = access.connect(address)) {
-            return connection.obstacle();
+            return CanaryAccess.checkTable(connection);
         } catch (ServerException e) {
-            return Optional.of(
+            return Verdict.unknown(
                     access.proxy().equals(Optional.of(address))
                             ? "the canary cannot use the proxy's writerAddress; the proxy must accept Quorate's"
                                     + " account: " + e.getMessage()

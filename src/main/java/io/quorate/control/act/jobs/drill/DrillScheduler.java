@@ -2,7 +2,6 @@ package io.quorate.control.act.jobs.drill;
 
 import io.quorate.base.concurrent.Scheduler;
 import io.quorate.config.keys.DrillKeys;
-import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.jobs.JobPlanning;
@@ -87,38 +86,32 @@ public final class DrillScheduler {
     }
 
     private void startOrSkip(ClusterView cluster, DueDrill drill) {
-        refusalOrStart(cluster, drill).ifPresent(reason -> {
+        if (startDrill(cluster, drill) instanceof Outcome.Refused(String reason)) {
             skipped.add(drill);
             String message = "The scheduled drill of " + cluster.alias() + " was skipped: " + reason;
             LOG.warn(message);
             services.audit()
                     .record("drill-skipped", cluster.topology().primary().map(Member::key), "", message);
-        });
+        }
     }
 
-    /** Returns why the drill did not start. */
-    private Optional<String> refusalOrStart(ClusterView cluster, DueDrill drill) {
-        if (!services.log().supports(Formats.V6)) {
-            return Optional.of("not all Quorate nodes support jobs; finish the upgrade");
-        }
+    private Outcome startDrill(ClusterView cluster, DueDrill drill) {
         if (services.log().state().recoveries().areRecoveriesDisabled()) {
-            return Optional.of("recoveries are disabled");
+            return Outcome.refused("recoveries are disabled");
         }
         if (cluster.topology().downtimeAt(services.tasks().instant()).isPresent()) {
-            return Optional.of("the cluster is in downtime");
+            return Outcome.refused("the cluster is in downtime");
         }
         JobPreview preview = planning.preview(JobRequest.of(JobKind.DRILL, List.of(drill.clusterId()), Map.of()));
         if (!preview.canStart()) {
-            return preview.refusal();
+            return Outcome.refused(preview.refusal().orElseThrow());
         }
         if (!preview.work().get(0).acceptedFindings().isEmpty()) {
-            return Optional.of("the cluster has warnings, which only an operator may accept: "
+            return Outcome.refused("the cluster has warnings, which only an operator may accept: "
                     + String.join(", ", preview.work().get(0).acceptedFindings()));
         }
         JobChange create = new JobChange.CreateJob(
                 preview.toJob("", drill.requestId(), services.tasks().instant()));
-        return services.tasks().await(services.log().propose(create)) instanceof Outcome.Refused refused
-                ? Optional.of(refused.reason())
-                : Optional.empty();
+        return services.tasks().await(services.log().propose(create));
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.control.act.jobs.plan.drill.DrillResult;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -55,11 +56,19 @@ final class MeasuredTakeover {
         if (oldPrimary.isEmpty() || target.isEmpty()) {
             return StepResult.stop((oldPrimary.isEmpty() ? from : to) + " does not answer");
         }
-        Optional<String> obstacle =
-                DrillPlanner.canaryObstacle(oldPrimary.get(), target.get()).or(this::prepareTable);
-        if (obstacle.isPresent()) {
-            return StepResult.stop(obstacle.get());
+        if (DrillPlanner.checkCanary(oldPrimary.get(), target.get()) instanceof Verdict.Objection objection) {
+            return StepResult.stop(objection.reason());
         }
+        try (CanaryConnection connection = access.connect(from)) {
+            if (CanaryAccess.checkTable(connection) instanceof Verdict.Objection objection) {
+                return StepResult.stop(objection.reason());
+            }
+            context.checkNotInterrupted();
+            connection.prepare();
+        } catch (ServerException e) {
+            return StepResult.stop("cannot prepare the canary's table " + access.table() + ": " + e.getMessage());
+        }
+
         Canary canary = new Canary(tasks, oldPrimary.get(), target.get(), access.proxy());
         try {
             return measure(canary, canary.start(access::connect, this::mayWrite));
@@ -124,20 +133,6 @@ final class MeasuredTakeover {
 
     private Optional<Instance> probe(InstanceKey server) {
         return context.probe(server).filter(Observation::isLastCheckValid).flatMap(Observation::instance);
-    }
-
-    /** Returns why the table cannot be used. */
-    private Optional<String> prepareTable() {
-        try (CanaryConnection connection = access.connect(from)) {
-            Optional<String> obstacle = connection.obstacle();
-            if (obstacle.isEmpty()) {
-                context.checkNotInterrupted();
-                connection.prepare();
-            }
-            return obstacle;
-        } catch (ServerException e) {
-            return Optional.of("cannot prepare the canary's table " + access.table() + ": " + e.getMessage());
-        }
     }
 
     private Optional<Set<Long>> storedRows(InstanceKey server, long run) {

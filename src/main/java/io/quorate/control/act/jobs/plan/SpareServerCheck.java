@@ -5,6 +5,7 @@ import io.quorate.control.act.recovery.plan.failover.TakeoverCandidates;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.health.Answer;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
@@ -51,7 +52,9 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
     public Set<Risk> unavoidableRisks() {
         Set<Risk> risks = EnumSet.noneOf(Risk.class);
         if (otherReplicas().allMatch(this::isInService)) {
-            lastCandidate().ifPresent(reason -> risks.add(Risk.NO_FAILOVER));
+            if (isLastCandidate()) {
+                risks.add(Risk.NO_FAILOVER);
+            }
             shortfall().filter(verdict -> mayDegrade()).ifPresent(verdict -> {
                 risks.add(Risk.FEWER_ACKNOWLEDGEMENTS);
                 // Without any acknowledgement, a failover cannot rule out a loss.
@@ -63,17 +66,25 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
         return risks;
     }
 
-    /** Why the step must not take the server out of service; empty if it may. */
-    public Optional<String> obstacle(JobStep step) {
+    /** Whether the step may take the server out of service. */
+    public Verdict check(JobStep step) {
         if (cluster.topology().roots().stream().anyMatch(root -> root.key().equals(server))) {
-            return Optional.of(server + " is the primary");
+            return Verdict.refused(server + " is the primary");
         }
-        if (cluster.primary().instance().isEmpty()) {
-            return Optional.of("the semi-sync state of " + cluster.primary().key() + " is unknown");
+        Member primary = cluster.primary();
+        if (!primary.isLastCheckValid() || primary.instance().isEmpty() || unavailable.contains(primary.key())) {
+            return Verdict.unknown("the primary " + primary.key() + " does not answer");
         }
-        return lastCandidate()
-                .filter(reason -> !Risk.NO_FAILOVER.isAcceptedBy(step))
-                .or(() -> mayDegradeIn(step) ? Optional.empty() : lastAcknowledger());
+        if (isLastCandidate() && !Risk.NO_FAILOVER.isAcceptedBy(step)) {
+            return Verdict.refused(server + " is the last replica that a failover could promote; return the other"
+                    + " replicas to service, or add a replica");
+        }
+        SemiSyncVerdict shortfall = shortfall().orElse(null);
+        if (shortfall != null && !mayDegradeIn(step)) {
+            return Verdict.refused("commits need " + Plurals.of(shortfall.neededCount(), "acknowledging replica")
+                    + ", and without " + server + " there would be " + shortfall.availableCount() + "; " + remedy());
+        }
+        return Verdict.allowed();
     }
 
     /** Whether the preview has named the loss of acknowledgements, and the policy still permits it. */
@@ -85,7 +96,7 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
         return durability().isLossless() && !durability().blocksWrites();
     }
 
-    private Optional<String> lastCandidate() {
+    private boolean isLastCandidate() {
         TakeoverCandidates rules = new TakeoverCandidates(
                 cluster.topology(), cluster.primary().key(), cluster.policy().recovery());
         boolean isCandidate = rules.allowsAutomaticPromotion(server)
@@ -96,16 +107,7 @@ public record SpareServerCheck(ClusterSnapshot cluster, InstanceKey server, Set<
         boolean hasSpare = otherReplicas()
                 .filter(other -> rules.allowsAutomaticPromotion(other.key()))
                 .anyMatch(this::isInService);
-        return isCandidate && !hasSpare
-                ? Optional.of(server + " is the last replica that a failover could promote; return the other replicas"
-                        + " to service, or add a replica")
-                : Optional.empty();
-    }
-
-    private Optional<String> lastAcknowledger() {
-        return shortfall()
-                .map(verdict -> "commits need " + Plurals.of(verdict.neededCount(), "acknowledging replica")
-                        + ", and without " + server + " there would be " + verdict.availableCount() + "; " + remedy());
+        return isCandidate && !hasSpare;
     }
 
     /** Empty if commits do not depend on the server. */

@@ -1,6 +1,7 @@
 package io.quorate.control.act.jobs.plan;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.findings.FindingSeverity;
@@ -8,9 +9,9 @@ import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Decides whether a cluster is as a job expects it before the next step. */
 public final class StepCheck {
@@ -22,37 +23,38 @@ public final class StepCheck {
     private StepCheck() {}
 
     /**
-     * The first thing that the job did not expect; empty if the next step may begin.
+     * Whether the next step may begin.
      *
      * @param findings the cluster's findings, worst first, without those that the kind of job expects
      * @param unconfirmed the servers that did not answer a probe just now
      */
-    public static Optional<String> surprise(
+    public static Verdict check(
             ClusterSnapshot cluster, JobCluster work, List<Finding> findings, Set<InstanceKey> unconfirmed) {
         JobStep step = work.steps().get(work.nextStep().orElseThrow());
         // No finding holds up the return of a server, because the cluster may need that server to recover.
-        return changedPrimary(cluster, work, step)
-                .or(() -> findings.stream()
+        return checkPrimary(cluster, work, step)
+                .and(() -> refuseFirst(findings.stream()
                         .filter(finding ->
                                 step.effect() != JobStep.Effect.RETURNS_SERVER && isUnexpected(finding, work))
-                        .findFirst()
-                        .map(StepCheck::describe))
-                .or(() -> indispensableServer(cluster, work, step, unconfirmed));
+                        .map(StepCheck::describe)))
+                .and(() -> checkSpares(cluster, work, step, unconfirmed));
     }
 
     /**
-     * Why work that has not begun would stop at the snapshot's time. Leaves out the findings, which speak for
+     * Whether work that has not begun could run at the snapshot's time. Leaves out the findings, which speak for
      * themselves, and the later takeovers, which depend on the first one.
      */
-    public static Optional<String> forecast(
-            ClusterSnapshot cluster, JobCluster work, JobRequest request, JobPlanner planner) {
-        return surprise(cluster, work, List.of(), Set.of())
-                .or(() -> work.steps().stream()
-                        .flatMap(step -> planner.obstacles(request, cluster, step).stream())
-                        .findFirst())
-                .or(() -> work.firstTakeover()
-                        .flatMap(step -> new TakeoverTargets(cluster)
-                                .refusals(step).stream().findFirst()));
+    public static Verdict forecast(ClusterSnapshot cluster, JobCluster work, JobRequest request, JobPlanner planner) {
+        return check(cluster, work, List.of(), Set.of())
+                .and(() -> refuseFirst(
+                        work.steps().stream().flatMap(step -> planner.obstacles(request, cluster, step).stream())))
+                .and(() -> refuseFirst(work.firstTakeover().stream()
+                        .flatMap(step -> new TakeoverTargets(cluster).refusals(step).stream())));
+    }
+
+    /** A preview lists all obstacles, but a step stops for the first one. */
+    public static Verdict refuseFirst(Stream<String> obstacles) {
+        return obstacles.findFirst().map(Verdict::refused).orElseGet(Verdict::allowed);
     }
 
     /** Such as "replication_lag: db2:3306 lags by 40 s". */
@@ -71,14 +73,14 @@ public final class StepCheck {
         return servers;
     }
 
-    private static Optional<String> changedPrimary(ClusterSnapshot cluster, JobCluster work, JobStep step) {
+    private static Verdict checkPrimary(ClusterSnapshot cluster, JobCluster work, JobStep step) {
         InstanceKey primary = cluster.primary().key();
         boolean mayBePromotedByStep = step.effect() == JobStep.Effect.PROMOTES_SERVER
                 && step.progress().hasBegun()
                 && primary.equals(step.server());
         return primary.equals(work.expectedPrimary()) || mayBePromotedByStep
-                ? Optional.empty()
-                : Optional.of("the primary is " + primary + ", but the job expects " + work.expectedPrimary()
+                ? Verdict.allowed()
+                : Verdict.refused("the primary is " + primary + ", but the job expects " + work.expectedPrimary()
                         + "; cancel the job and start a new one");
     }
 
@@ -99,16 +101,15 @@ public final class StepCheck {
                 && !work.acceptedFindings().contains(JobCluster.keyOf(finding));
     }
 
-    private static Optional<String> indispensableServer(
+    private static Verdict checkSpares(
             ClusterSnapshot cluster, JobCluster work, JobStep step, Set<InstanceKey> unconfirmed) {
         Set<InstanceKey> out = serversOutDuring(work, step);
-        if (!out.isEmpty() && unconfirmed.contains(cluster.primary().key())) {
-            return Optional.of("the primary " + cluster.primary().key() + " does not answer");
-        }
         Set<InstanceKey> unavailable = new TreeSet<>(out);
         unavailable.addAll(unconfirmed);
         return out.stream()
-                .flatMap(server -> new SpareServerCheck(cluster, server, unavailable).obstacle(step).stream())
-                .findFirst();
+                .map(server -> new SpareServerCheck(cluster, server, unavailable).check(step))
+                .filter(verdict -> !verdict.isAllowed())
+                .findFirst()
+                .orElseGet(Verdict::allowed);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.control.act.jobs.rolling;
 import io.quorate.control.act.jobs.StepContext;
 import io.quorate.control.act.jobs.plan.ClusterSnapshot;
 import io.quorate.control.act.jobs.plan.SpareServerCheck;
+import io.quorate.control.act.jobs.plan.StepCheck;
 import io.quorate.control.act.jobs.plan.rolling.RestartCheck;
 import io.quorate.control.act.jobs.plan.rolling.RollingOptions;
 import io.quorate.control.act.jobs.plan.rolling.RollingSteps;
@@ -14,7 +15,6 @@ import io.quorate.model.Member;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 
 /** Prepares a replica for its restart. Every part may be repeated. */
@@ -69,10 +69,9 @@ final class Drain {
             throw new StepFailed(key + " is not a replica any more; cancel the job, and start a new one");
         }
         ClusterSnapshot cluster = servers.cluster();
-        StepFailed.throwIfPresent(new RestartCheck(options, cluster)
-                .ofServer(servers.member(key)).stream()
-                        .findFirst()
-                        .or(() -> new SpareServerCheck(cluster, key, Set.of()).obstacle(context.step())));
+        StepFailed.unless(
+                StepCheck.refuseFirst(new RestartCheck(options, cluster).ofServer(servers.member(key)).stream()));
+        StepFailed.unless(new SpareServerCheck(cluster, key, Set.of()).check(context.step()));
     }
 
     /**
@@ -83,11 +82,11 @@ final class Drain {
         servers.await(ACKNOWLEDGER_TIMEOUT, "see the finding durability_degraded and the leader's log", () -> {
             servers.requireHealthyPrimary();
             if (!doCommitsDependOnServer()) {
-                return Optional.empty();
+                return new Wait.Over();
             }
             // The reconciler runs after each probe.
             servers.probe(key);
-            return Optional.of(key + " is still one of the acknowledging replicas");
+            return new Wait.Pending(key + " is still one of the acknowledging replicas");
         });
     }
 

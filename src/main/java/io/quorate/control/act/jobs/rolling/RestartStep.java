@@ -83,14 +83,14 @@ final class RestartStep {
         Deadline deadline = tasks.deadline(options.timeout().plus(UPTIME_AFTER_UNWATCHED_HOOK));
         servers.await(deadline, "start the server, and resume the job", () -> {
             if (isNewProcess(probeNewProcess()) && restarted.isEmpty()) {
-                return Optional.of(key + " has not come back");
+                return new Wait.Pending(key + " has not come back");
             }
             boolean mayHookAct = isDone()
                     ? restarted.orElseThrow().uptime().compareTo(UPTIME_AFTER_UNWATCHED_HOOK) < 0
                     : tasks.instant().isBefore(request.at().plus(options.timeout()));
-            return request.mayHookBeRunning() && mayHookAct
-                    ? Optional.of("the hook of an earlier attempt may still be running on " + key)
-                    : Optional.empty();
+            return Wait.overIf(
+                    !(request.mayHookBeRunning() && mayHookAct),
+                    "the hook of an earlier attempt may still be running on " + key);
         });
         if (isDone() && request.mayHookBeRunning()) {
             context.record(key + " has restarted", RestartProgress.HOOK_ENDED);
@@ -102,7 +102,9 @@ final class RestartStep {
         boolean usesHook = hooks.areConfigured(hookSet);
         Instance server = servers.probe(key)
                 .orElseThrow(() -> new StepFailed(key + " is unreachable; start the server, and resume the job"));
-        StepFailed.throwIfPresent(usesHook ? Optional.empty() : RollingRestart.needForHook(server, options));
+        if (!usesHook) {
+            StepFailed.unless(RollingRestart.checkRestartStatement(server, options));
+        }
         long startTime;
         try {
             startTime = servers.lifecycleOf(key).startTime();
@@ -121,7 +123,7 @@ final class RestartStep {
         }
         servers.await(deadline, REMEDY, () -> {
             probeNewProcess();
-            return restarted.isEmpty() ? Optional.of(key + " has not restarted") : Optional.empty();
+            return Wait.overIf(restarted.isPresent(), key + " has not restarted");
         });
     }
 
@@ -155,7 +157,7 @@ final class RestartStep {
                 request.id(),
                 key,
                 options.version().map(TargetVersion::toString).orElse(""));
-        CompletableFuture<Optional<String>> hook = tasks.fork(() -> context
+        CompletableFuture<Optional<HookOutcome>> hook = tasks.fork(() -> context
                 .services()
                 .hooks()
                 .forHookSet(hookSet)
@@ -163,32 +165,33 @@ final class RestartStep {
                 .outcomes()
                 .stream()
                 .filter(outcome -> !outcome.isSuccess())
-                .findFirst()
-                .map(HookOutcome::describe));
+                .findFirst());
         servers.await(deadline, REMEDY, () -> {
             if (hook.isDone()) {
-                return Optional.empty();
+                return new Wait.Over();
             }
             probeNewProcess();
-            return Optional.of("the hook is running for " + key);
+            return new Wait.Pending("the hook is running for " + key);
         });
-        Optional<String> failure = tasks.await(hook);
+        Optional<HookOutcome> failure = tasks.await(hook);
         context.record("RestartProcesses has ended for " + key, RestartProgress.HOOK_ENDED);
-        StepFailed.throwIfPresent(failure.map(reason ->
-                "RestartProcesses failed for " + key + ": " + reason + "; fix the cause, and resume the job"));
+        if (failure.isPresent()) {
+            throw new StepFailed("RestartProcesses failed for " + key + ": "
+                    + failure.get().describe() + "; fix the cause, and resume the job");
+        }
     }
 
     /** After a broken connection, the next poll sends the statement again if the same process still answers. */
-    private Optional<String> sendRestart(Request request) throws StepFailed, ServerException {
+    private Wait sendRestart(Request request) throws StepFailed, ServerException {
         if (probeNewProcess() != request.startTimeBefore()) {
-            return Optional.empty();
+            return new Wait.Over();
         }
         StepOutcome outcome = servers.change(new SettingStep.Restart(key, request.startTimeBefore()));
         if (!outcome.isSuccessful() && !outcome.isEffectUnknown() && probeNewProcess() == request.startTimeBefore()) {
             throw new StepFailed(outcome.reason() + "; RESTART needs the SHUTDOWN privilege and a supervisor such as"
                     + " systemd. Provide both or set RestartProcesses, and resume the job");
         }
-        return Servers.failureOf(outcome);
+        return outcome.isSuccessful() ? new Wait.Over() : Wait.afterError(outcome.reason());
     }
 
     /** Updates {@link #restarted}, and returns the start time of the server's process. */

@@ -6,6 +6,7 @@ import io.quorate.control.act.jobs.plan.ClusterSnapshot;
 import io.quorate.control.act.jobs.plan.rolling.RestartCatchUp;
 import io.quorate.control.act.jobs.plan.rolling.RollingOptions;
 import io.quorate.control.act.jobs.plan.rolling.RollingSteps;
+import io.quorate.control.act.operations.executor.StepOutcome;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.Acknowledgers;
@@ -82,7 +83,7 @@ final class ReturnStep {
             servers.requireHealthyPrimary();
             ClusterSnapshot cluster = servers.cluster();
             if (!cluster.policy().recovery().durability().isLossless()) {
-                return Optional.empty();
+                return new Wait.Over();
             }
             servers.probe(key);
             servers.probe(cluster.primary().key());
@@ -92,7 +93,7 @@ final class ReturnStep {
                                     cluster.policy().recovery().durability())
                             .filter(semiSync -> isRestored(semiSync, cluster.primary()))
                             .isPresent();
-            return isRestored ? Optional.empty() : Optional.of("the cluster lacks an acknowledging replica");
+            return Wait.overIf(isRestored, "the cluster lacks an acknowledging replica");
         });
     }
 
@@ -121,14 +122,14 @@ final class ReturnStep {
         }
 
         void catchUp() throws StepFailed {
-            servers.await(options.timeout(), "check its replication, and resume the job", this::pending);
+            servers.await(options.timeout(), "check its replication, and resume the job", this::poll);
         }
 
-        private Optional<String> pending() throws StepFailed {
+        private Wait poll() throws StepFailed {
             Optional<Instance> probed = servers.probeKeepingReadOnly(replica);
             servers.requireHealthyPrimary();
             if (probed.isEmpty()) {
-                return Optional.of(replica + " is unreachable, or cannot be set read-only");
+                return new Wait.Pending(replica + " is unreachable, or cannot be set read-only");
             }
             Instance server = probed.get();
             ReplicationChannel channel = server.channel()
@@ -136,10 +137,11 @@ final class ReturnStep {
             requireNoNewErrantTransactions();
             if (!isStarted) {
                 Step[] steps = stepsToStart(server, channel).toArray(Step[]::new);
-                Optional<String> failure =
-                        steps.length == 0 ? Optional.empty() : Servers.failureOf(servers.change(steps));
-                isStarted = failure.isEmpty();
-                return failure.or(() -> Optional.of(replica + " is starting to replicate"));
+                StepOutcome outcome = steps.length == 0 ? StepOutcome.succeeded() : servers.change(steps);
+                isStarted = outcome.isSuccessful();
+                return isStarted
+                        ? new Wait.Pending(replica + " is starting to replicate")
+                        : Wait.afterError(outcome.reason());
             }
             requireNoError(channel);
             if (source.isEmpty()) {
@@ -150,13 +152,13 @@ final class ReturnStep {
                     .reasonableLag();
             if (source.filter(earlier -> RestartCatchUp.isComplete(server, earlier, reasonableLag))
                     .isEmpty()) {
-                return Optional.of(replica + " has not caught up (I/O thread " + channel.ioThread() + ", lag "
+                return new Wait.Pending(replica + " has not caught up (I/O thread " + channel.ioThread() + ", lag "
                         + server.lag() + ")");
             }
             boolean isTooYoung =
                     servers.cluster().policy().recovery().durability().isLossless()
                             && server.uptime().compareTo(UPTIME_OF_ACKNOWLEDGER) < 0;
-            return isTooYoung || !isPublished() ? Optional.of(replica + " has caught up") : Optional.empty();
+            return Wait.overIf(!isTooYoung && isPublished(), replica + " has caught up");
         }
 
         /** The findings and the next step's checks read the published topology. */

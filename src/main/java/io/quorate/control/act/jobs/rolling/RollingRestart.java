@@ -18,6 +18,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerGrant;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
 import io.quorate.model.jobs.JobCluster;
@@ -63,30 +64,34 @@ public final class RollingRestart implements JobDefinition {
         return steps.stream()
                 .filter(step -> step.type().equals(RollingSteps.RESTART))
                 .flatMap(step -> cluster.topology().member(step.server()).flatMap(Member::instance).stream())
-                .flatMap(server -> needForHook(server, options).or(() -> missingPrivilege(server.key())).stream())
+                .flatMap(server ->
+                        checkRestartStatement(server, options)
+                                .and(() -> checkPrivilege(server.key()))
+                                .objection()
+                                .stream())
                 .distinct()
                 .toList();
     }
 
-    /** Why {@code RESTART} cannot do the work on this server. */
-    static Optional<String> needForHook(Instance server, RollingOptions options) {
+    /** Whether {@code RESTART} can do the work on this server. */
+    static Verdict checkRestartStatement(Instance server, RollingOptions options) {
         if (options.version().isPresent()) {
-            return Optional.of("an upgrade needs a hook that installs the new version; set RestartProcesses");
+            return Verdict.refused("an upgrade needs a hook that installs the new version; set RestartProcesses");
         }
         return server.version().isMariaDb() || !server.version().isAtLeast(8, 0, 0)
-                ? Optional.of(server.version().flavor().displayName() + " "
+                ? Verdict.refused(server.version().flavor().displayName() + " "
                         + server.version().series() + " has no RESTART statement; set RestartProcesses")
-                : Optional.empty();
+                : Verdict.allowed();
     }
 
-    private Optional<String> missingPrivilege(InstanceKey server) {
+    private Verdict checkPrivilege(InstanceKey server) {
         try (ServerGateway gateway = gateways.forOperations(server)) {
             return gateway.lifecycle().mayRestart()
-                    ? Optional.empty()
-                    : Optional.of("Quorate's account may not restart " + server + "; " + ServerGrant.SHUTDOWN.advice()
-                            + " to the account, or set RestartProcesses");
+                    ? Verdict.allowed()
+                    : Verdict.refused("Quorate's account may not restart " + server + "; "
+                            + ServerGrant.SHUTDOWN.advice() + " to the account, or set RestartProcesses");
         } catch (ServerException e) {
-            return Optional.of("the privileges on " + server + " cannot be read: " + e.getMessage());
+            return Verdict.unknown("the privileges on " + server + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -123,12 +128,12 @@ public final class RollingRestart implements JobDefinition {
                     .orElseThrow(() -> new StepFailed(key + " is unreachable; start the server, and resume the job"))
                     .uptime();
             if (servers.lifecycleOf(key).isLoadingBufferPool()) {
-                return Optional.of(key + " is loading its buffer pool");
+                return new Wait.Pending(key + " is loading its buffer pool");
             }
-            return uptime.compareTo(options.warmUp()) < 0
-                    ? Optional.of(key + " has been up for " + uptime.toSeconds() + " of "
-                            + options.warmUp().toSeconds() + " s")
-                    : Optional.empty();
+            return Wait.overIf(
+                    uptime.compareTo(options.warmUp()) >= 0,
+                    key + " has been up for " + uptime.toSeconds() + " of "
+                            + options.warmUp().toSeconds() + " s");
         });
         return StepResult.done(key + " has been up for at least "
                 + options.warmUp().toSeconds() + " s, and is not loading its buffer pool");

@@ -40,11 +40,8 @@ final class Servers implements AutoCloseable {
     /** Progress is written to the replicated log, so a long wait reports it rarely. */
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
-    private static final String WAITING = "waiting for the server: ";
-
     interface Condition {
-        /** What the step is still waiting for; empty once the condition holds. */
-        Optional<String> pending() throws StepFailed, ServerException;
+        Wait poll() throws StepFailed, ServerException;
     }
 
     private final StepContext context;
@@ -68,7 +65,7 @@ final class Servers implements AutoCloseable {
                         ClaimPriority.JOB,
                         cluster().topology(),
                         List.of(server))
-                .and(context::primaryFailure);
+                .and(() -> context.checkPrimary().objection());
     }
 
     /** Runs the steps on one server, and returns the outcome of the last one that ran. */
@@ -94,10 +91,6 @@ final class Servers implements AutoCloseable {
                 .flatMap(ServerStepsReport::failure)
                 .map(StepReport::outcome)
                 .orElse(StepOutcome.succeeded());
-    }
-
-    static Optional<String> failureOf(StepOutcome outcome) {
-        return outcome.isSuccessful() ? Optional.empty() : Optional.of(WAITING + outcome.reason());
     }
 
     /** Empty if the server is unreachable. */
@@ -127,7 +120,7 @@ final class Servers implements AutoCloseable {
     }
 
     void requireHealthyPrimary() throws StepFailed {
-        StepFailed.throwIfPresent(context.primaryFailure());
+        StepFailed.unless(context.checkPrimary());
     }
 
     /**
@@ -161,21 +154,21 @@ final class Servers implements AutoCloseable {
     void await(Deadline deadline, String remedy, Condition condition) throws StepFailed {
         Deadline nextReport = context.services().tasks().deadline(Duration.ofSeconds(1));
         while (true) {
-            Optional<String> pending;
+            Wait wait;
             try {
-                pending = condition.pending();
+                wait = condition.poll();
             } catch (ServerException e) {
-                pending = Optional.of(WAITING + e.getMessage());
+                wait = Wait.afterError(String.valueOf(e.getMessage()));
             }
-            if (pending.isEmpty()) {
+            if (!(wait instanceof Wait.Pending(String reason))) {
                 return;
             }
             if (deadline.isExpired()) {
-                throw new StepFailed("after " + deadline.limit().toSeconds() + " s, " + pending.get() + "; " + remedy);
+                throw new StepFailed("after " + deadline.limit().toSeconds() + " s, " + reason + "; " + remedy);
             }
             if (nextReport.isExpired()) {
-                if (!pending.get().equals(context.step().progress().message())) {
-                    context.record(pending.get(), Map.of());
+                if (!reason.equals(context.step().progress().message())) {
+                    context.record(reason, Map.of());
                 }
                 nextReport = context.services().tasks().deadline(REPORT_INTERVAL);
             }

@@ -1,6 +1,6 @@
 package io.quorate.control.act.jobs.rolling;
 
-import java.util.Optional;
+import io.quorate.model.Verdict;
 
 /** Stops the job. The message tells the operator why, and what to do. */
 final class StepFailed extends Exception {
@@ -11,9 +11,9 @@ final class StepFailed extends Exception {
         super(reason, null, false, false);
     }
 
-    static void throwIfPresent(Optional<String> reason) throws StepFailed {
-        if (reason.isPresent()) {
-            throw new StepFailed(reason.get());
+    static void unless(Verdict verdict) throws StepFailed {
+        if (verdict instanceof Verdict.Objection objection) {
+            throw new StepFailed(objection.reason());
         }
     }
 }

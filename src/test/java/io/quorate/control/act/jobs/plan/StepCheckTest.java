@@ -8,6 +8,7 @@ import io.quorate.control.diagnose.policy.ClusterPolicy;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingAction;
 import io.quorate.model.findings.FindingSeverity;
@@ -41,12 +42,11 @@ class StepCheckTest {
         return JobCluster.planned("c-1", "shop", key("db1"), steps, List.of());
     }
 
-    private static Optional<String> surprise(
-            String servers, JobCluster work, List<Finding> findings, InstanceKey... unconfirmed) {
+    private static Verdict check(String servers, JobCluster work, List<Finding> findings, InstanceKey... unconfirmed) {
         Topology topology = Topologies.parse(servers.replace(';', '\n'));
         ClusterSnapshot cluster = new ClusterSnapshot(
                 "c-1", "shop", topology, topology.primary().orElseThrow(), ClusterPolicy.DEFAULT, List.of(), NOW);
-        return StepCheck.surprise(cluster, work, findings, Set.of(unconfirmed));
+        return StepCheck.check(cluster, work, findings, Set.of(unconfirmed));
     }
 
     private static List<Finding> finding(FindingSeverity severity, String host, boolean isSilenced) {
@@ -59,6 +59,7 @@ class StepCheckTest {
     @CsvSource(delimiter = '|', textBlock = """
             true  | db1 primary;+ db2;+ db3
             false | db1 primary;+ db2
+            false | db1 primary timeout;+ db2;+ db3
             false | db1 primary;+ db2;+ db3 rule=must-not
             false | db1 primary;+ db2;+ db3 delay=1h
             false | db1 primary;+ db2;+ db3 stopped
@@ -74,40 +75,40 @@ class StepCheckTest {
             false | db1 primary semi-sync-active clients=1;+ db2 semi-sync-replica rule=must-not;+ db3
             """)
     void aServerIsTakenOutOnlyIfAnotherCanBePromotedAndAcknowledge(boolean isAllowed, String servers) {
-        assertThat(surprise(servers, workAfter(0), List.of()).isEmpty()).isEqualTo(isAllowed);
+        assertThat(check(servers, workAfter(0), List.of()).isAllowed()).isEqualTo(isAllowed);
     }
 
     @Test
     void aServerThatDidNotAnswerJustNowIsNoSpare() {
-        assertThat(surprise(HEALTHY, workAfter(0), List.of(), key("db3"))).isPresent();
-        assertThat(surprise(HEALTHY, workAfter(0), List.of(), key("db1"))).isPresent();
+        assertThat(check(HEALTHY, workAfter(0), List.of(), key("db3"))).isInstanceOf(Verdict.Refused.class);
+        assertThat(check(HEALTHY, workAfter(0), List.of(), key("db1"))).isInstanceOf(Verdict.Unknown.class);
     }
 
     @Test
     void theLastCandidateIsNotKeptOutOfServiceButMayReturn() {
         String withoutSpare = "db1 primary;+ db2;+ db3 stopped";
 
-        assertThat(surprise(withoutSpare, workAfter(1), List.of())).isPresent();
-        assertThat(surprise(withoutSpare, workAfter(2), List.of())).isEmpty();
+        assertThat(check(withoutSpare, workAfter(1), List.of())).isInstanceOf(Verdict.Refused.class);
+        assertThat(check(withoutSpare, workAfter(2), List.of())).isEqualTo(Verdict.allowed());
     }
 
     @Test
     void onlyWarningsCanBeExpectedAcceptedOrSilenced() {
         JobCluster accepting = workAfter(1).withAcceptedFindings(List.of("code:db3:3306"));
 
-        assertThat(surprise(HEALTHY, workAfter(0), finding(FindingSeverity.WARNING, "db2", false)))
-                .isPresent();
-        assertThat(surprise(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db2", false)))
-                .isEmpty();
-        assertThat(surprise(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db3", false)))
-                .isPresent();
-        assertThat(surprise(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db3", true)))
-                .isEmpty();
-        assertThat(surprise(HEALTHY, accepting, finding(FindingSeverity.WARNING, "db3", false)))
-                .isEmpty();
-        assertThat(surprise(HEALTHY, accepting, finding(FindingSeverity.CRITICAL, "db3", true)))
-                .isPresent();
-        assertThat(surprise(HEALTHY, accepting, finding(FindingSeverity.CRITICAL, "db2", true)))
-                .isPresent();
+        assertThat(check(HEALTHY, workAfter(0), finding(FindingSeverity.WARNING, "db2", false)))
+                .isInstanceOf(Verdict.Refused.class);
+        assertThat(check(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db2", false)))
+                .isEqualTo(Verdict.allowed());
+        assertThat(check(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db3", false)))
+                .isInstanceOf(Verdict.Refused.class);
+        assertThat(check(HEALTHY, workAfter(1), finding(FindingSeverity.WARNING, "db3", true)))
+                .isEqualTo(Verdict.allowed());
+        assertThat(check(HEALTHY, accepting, finding(FindingSeverity.WARNING, "db3", false)))
+                .isEqualTo(Verdict.allowed());
+        assertThat(check(HEALTHY, accepting, finding(FindingSeverity.CRITICAL, "db3", true)))
+                .isInstanceOf(Verdict.Refused.class);
+        assertThat(check(HEALTHY, accepting, finding(FindingSeverity.CRITICAL, "db2", true)))
+                .isInstanceOf(Verdict.Refused.class);
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.control.act.jobs.plan.TakeoverTargets;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobRequest;
 import io.quorate.model.jobs.JobStep;
@@ -47,7 +48,8 @@ public final class DrillPlanner implements JobPlanner {
         Optional<Instance> targetInstance = cluster.topology().member(target).flatMap(Member::instance);
         cluster.primary()
                 .instance()
-                .flatMap(from -> targetInstance.flatMap(to -> canaryObstacle(from, to)))
+                .flatMap(from ->
+                        targetInstance.flatMap(to -> checkCanary(from, to).objection()))
                 .ifPresent(obstacles::add);
         return new ClusterPlan(
                 List.of(
@@ -63,13 +65,13 @@ public final class DrillPlanner implements JobPlanner {
     }
 
     /** The canary writes wherever {@code read_only} is off, which is safe only if that marks the primary. */
-    public static Optional<String> canaryObstacle(Instance primary, Instance target) {
+    public static Verdict checkCanary(Instance primary, Instance target) {
         if (primary.isReadOnly()) {
-            return Optional.of("the primary " + primary.key() + " is read-only; run set-writeable first");
+            return Verdict.refused("the primary " + primary.key() + " is read-only; run set-writeable first");
         }
         return target.isReadOnly() || target.key().equals(primary.key())
-                ? Optional.empty()
-                : Optional.of("the replica " + target.key() + " is writable, so the canary could create errant"
+                ? Verdict.allowed()
+                : Verdict.refused("the replica " + target.key() + " is writable, so the canary could create errant"
                         + " transactions there; run set-read-only first");
     }
 }

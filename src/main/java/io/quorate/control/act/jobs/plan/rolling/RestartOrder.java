@@ -53,7 +53,7 @@ final class RestartOrder {
                 .forEach(this::planReplica);
         target.ifPresent(this::planPrimary);
         noteSuccessorWithoutReplicas();
-        return new ClusterPlan(steps, notes, obstacles);
+        return new ClusterPlan(steps, notes, obstacles.stream().distinct().toList());
     }
 
     /** While one replica is down and another is promoted, the rest must acknowledge the successor's commits. */
@@ -99,7 +99,7 @@ final class RestartOrder {
         }
         obstacles.addAll(check.ofServerInService(replica));
         SpareServerCheck spare = new SpareServerCheck(cluster, key, Set.of());
-        spare.obstacle(addRestart(key, spare.unavoidableRisks())).ifPresent(obstacles::add);
+        spare.check(addRestart(key, spare.unavoidableRisks())).objection().ifPresent(obstacles::add);
         if (!topology.replicasOf(key).isEmpty()) {
             notes.add("the replicas of " + key + " receive nothing while it restarts, so they are drained with it");
         }
