@@ -4,6 +4,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitStall;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.Verdict;
 import io.quorate.model.WriteCheckResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,9 +75,8 @@ final class ActionabilityRules {
     // ---- unreachable servers
 
     private static Actionability forUnreachableServer(RecoveryKind recovery, Facts facts) {
-        Optional<String> reasonNotToRecover = reasonNotToRecover(facts);
-        if (reasonNotToRecover.isPresent()) {
-            return detectIfPersistent(reasonNotToRecover.get(), facts);
+        if (checkMayBeDead(facts) instanceof Verdict.Objection objection) {
+            return detectIfPersistent(objection.reason(), facts);
         }
         if (hasUndecidedReplica(facts)) {
             return Actionability.notYet(
@@ -122,30 +122,31 @@ final class ActionabilityRules {
                 + ")";
     }
 
-    /** A reason that rules out a recovery, no matter how many replicas confirm the failure. */
-    private static Optional<String> reasonNotToRecover(Facts facts) {
+    /** An objection rules out a recovery, no matter how many replicas confirm the failure. */
+    private static Verdict checkMayBeDead(Facts facts) {
         if (!facts.wasEverSeen()) {
-            return Optional.of("The server was never reached, so its role is unknown");
+            return Verdict.unknown("The server was never reached, so its role is unknown");
         }
         Optional<ProbeFailure> failure = facts.failure();
         if (failure.isEmpty()) {
-            return Optional.of("The probe is still running");
+            return Verdict.unknown("The probe is still running");
         }
         if (!failure.get().isUnreachable()) {
-            return Optional.of(
+            return Verdict.unknown(
                     "The server is not known to be dead: " + failure.get().message());
         }
         if (facts.serverRole() == ServerRole.PRIMARY
                 && !facts.wasSeenByThisProcess()
                 && !facts.otherWritablePrimaries().isEmpty()) {
-            return Optional.of("The primary may have been replaced while this node was down; other writable primaries: "
-                    + facts.otherWritablePrimaries());
+            return Verdict.unknown(
+                    "The primary may have been replaced while this node was down; other writable primaries: "
+                            + facts.otherWritablePrimaries());
         }
         int connectedReplicas =
                 facts.countReplicasWith(ReplicaEvidence.CONNECTED) + facts.countReplicasWith(ReplicaEvidence.RECEIVING);
         return connectedReplicas == 0
-                ? Optional.empty()
-                : Optional.of("Replicas are connected to the server: " + summarizeEvidence(facts));
+                ? Verdict.allowed()
+                : Verdict.refused("Replicas are connected to the server: " + summarizeEvidence(facts));
     }
 
     private static boolean hasUndecidedReplica(Facts facts) {

@@ -10,6 +10,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -69,8 +70,9 @@ final class RequestedRecoveries {
             command.refuseUnknownServer();
             return;
         }
-        Optional<String> obstacle = startOrRefuse(command, diagnose.apply(failedMember.get()), topology, requestedAt);
-        if (obstacle.isEmpty()) {
+        Diagnosis diagnosis = diagnose.apply(failedMember.get());
+        if (!(clearTheWay(command, diagnosis, topology) instanceof Verdict.Objection obstacle)) {
+            startOrRefuse(command, diagnosis, topology, requestedAt);
             return;
         }
         Instant now = now();
@@ -80,24 +82,29 @@ final class RequestedRecoveries {
         } else {
             command.refuse(
                     "",
-                    command.failedServer() + " is not recovered yet: " + obstacle.get()
+                    command.failedServer() + " is not recovered yet: " + obstacle.reason()
                             + ". Quorate gave up waiting after " + OBSTACLE_TIMEOUT.toSeconds() + " s; retry later");
         }
     }
 
-    /** Returns the description of a temporary obstacle; empty if the command was handled. */
-    private Optional<String> startOrRefuse(
-            RecoverCommand command, Diagnosis diagnosis, Topology topology, Instant requestedAt) {
+    /** Cancels the work that yields to the recovery. An objection is temporary. */
+    private Verdict clearTheWay(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> kind = diagnosis.code().recovery();
         Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));
         if (obstacle.isPresent()) {
-            return obstacle;
+            return Verdict.refused(obstacle.get());
         }
         // Automatic attempts that are refused can follow each other closely, and only a named successor ends them.
         if (command.candidate().isPresent() && kind.isPresent() && runner.isBusy(key, kind)) {
-            return Optional.of("a recovery of " + key + " is running");
+            return Verdict.refused("a recovery of " + key + " is running");
         }
+        return Verdict.allowed();
+    }
+
+    private void startOrRefuse(RecoverCommand command, Diagnosis diagnosis, Topology topology, Instant requestedAt) {
+        InstanceKey key = diagnosis.key();
+        Optional<RecoveryKind> kind = diagnosis.code().recovery();
         String uid = runner.newUid();
         Optional<InstanceKey> successor = services.log().state().recoveries().successorSince(key, requestedAt);
         if (successor.isPresent()) {
@@ -116,7 +123,6 @@ final class RequestedRecoveries {
                     command.skipsHooks());
             scheduler.start(request).thenAccept(command.outcome()::complete);
         }
-        return Optional.empty();
     }
 
     /**

@@ -114,24 +114,29 @@ final class ManagedProxy {
         var _ = submit(work);
     }
 
-    /** Queues the work. The result is a sentence about its failure, or empty. */
-    private synchronized CompletableFuture<Optional<String>> submit(Work work) {
+    sealed interface Result {
+        record Done() implements Result {}
+
+        record Failed(String problem) implements Result {}
+    }
+
+    private synchronized CompletableFuture<Result> submit(Work work) {
         queueLength.incrementAndGet();
-        CompletableFuture<Optional<String>> result =
+        CompletableFuture<Result> result =
                 lastWork.handleAsync((previousResult, previousFailure) -> run(work), context.tasks());
         lastWork = result;
         return result;
     }
 
-    private Optional<String> run(Work work) {
+    private Result run(Work work) {
         try {
             work.run(proxy);
-            return Optional.empty();
+            return new Result.Done();
         } catch (ProxyException e) {
-            return Optional.of(describe(String.valueOf(e.getMessage())));
+            return new Result.Failed(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("Internal error while controlling proxy {}", definition.name(), e);
-            return Optional.of(describe("internal error: " + e));
+            return new Result.Failed("internal error: " + e);
         } finally {
             queueLength.decrementAndGet();
         }
@@ -162,18 +167,20 @@ final class ManagedProxy {
     record Batch(
             ProxyContext context,
             List<ManagedProxy> proxies,
-            List<CompletableFuture<Optional<String>>> results,
+            List<CompletableFuture<Result>> results,
             Deadline deadline) {
 
         /** Returns one sentence for each proxy whose work failed or has not ended in time. */
         List<String> awaitFailures() {
             List<String> failures = new ArrayList<>();
             for (int i = 0; i < proxies.size(); i++) {
-                context.tasks()
+                Result result = context.tasks()
                         .await(results.get(i), deadline.remaining())
-                        .orElse(Optional.of(proxies.get(i)
-                                .describe("no answer within " + deadline.limit().toMillis() + " ms")))
-                        .ifPresent(failures::add);
+                        .orElse(new Result.Failed(
+                                "no answer within " + deadline.limit().toMillis() + " ms"));
+                if (result instanceof Result.Failed(String problem)) {
+                    failures.add(proxies.get(i).describe(problem));
+                }
             }
             return failures;
         }

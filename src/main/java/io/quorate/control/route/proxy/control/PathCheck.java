@@ -5,6 +5,7 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -95,13 +96,13 @@ final class PathCheck {
 
     private void run() {
         try {
-            Optional<String> problem = findProblem();
+            Verdict verdict = checkPath();
             boolean wasMisrouted = failure.filter(Failure::isProven).isPresent();
-            for (int logins = 1; wasMisrouted && problem.isEmpty() && logins < LOGINS_AFTER_MISROUTE; logins++) {
-                problem = findProblem();
+            for (int logins = 1; wasMisrouted && verdict.isAllowed() && logins < LOGINS_AFTER_MISROUTE; logins++) {
+                verdict = checkPath();
             }
-            if (problem.isPresent()) {
-                recordFailure(problem.get(), /* isProven= */ true);
+            if (verdict instanceof Verdict.Objection objection) {
+                recordFailure(objection.reason(), /* isProven= */ true);
             } else {
                 failure = Optional.empty();
                 workedAt = context.tasks().instant();
@@ -131,14 +132,15 @@ final class PathCheck {
         };
     }
 
-    private Optional<String> findProblem() throws ServerException {
+    /** @throws ServerException if the logins prove nothing; its kind decides when to try again */
+    private Verdict checkPath() throws ServerException {
         Optional<String> reached;
         String problem = "another server than the primary " + primary + " answers at " + address;
         try {
             reached = Optional.of(throughProxy.read());
         } catch (ServerException e) {
             if (SqlErrors.isHostRefused(e.errorNumber())) {
-                return Optional.of("the server refuses all clients from the proxy's host: " + e.getMessage());
+                return Verdict.refused("the server refuses all clients from the proxy's host: " + e.getMessage());
             }
             if (!e.failure().isUnreachable()) {
                 throw e;
@@ -149,6 +151,6 @@ final class PathCheck {
         if (reached.isEmpty() || !reached.equals(primaryIdentity)) {
             primaryIdentity = Optional.of(direct.read());
         }
-        return reached.equals(primaryIdentity) ? Optional.empty() : Optional.of(problem);
+        return reached.equals(primaryIdentity) ? Verdict.allowed() : Verdict.refused(problem);
     }
 }

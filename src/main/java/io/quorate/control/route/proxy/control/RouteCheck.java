@@ -49,8 +49,14 @@ final class RouteCheck {
     private final ManagedProxy managed;
     private final ProxyReporter reporter;
 
-    /** When to close the connections to each replica that is broken or late; empty once they are closed. */
-    private final Map<InstanceKey, Optional<Deadline>> unfitReaders = new HashMap<>();
+    /** The state of the connections to a replica that is broken or late. */
+    private sealed interface UnfitReader {
+        record InGracePeriod(Deadline end) implements UnfitReader {}
+
+        record Disconnected() implements UnfitReader {}
+    }
+
+    private final Map<InstanceKey, UnfitReader> unfitReaders = new HashMap<>();
 
     private @Nullable Deadline inheritedHold;
 
@@ -188,9 +194,10 @@ final class RouteCheck {
             throws ProxyException {
         unfitReaders.keySet().retainAll(replicas);
         for (InstanceKey replica : replicas) {
-            Optional<Deadline> closeAt = unfitReaders.computeIfAbsent(
-                    replica, key -> Optional.of(context.tasks().deadline(UNFIT_READER_GRACE)));
-            if (closeAt.filter(Deadline::isExpired).isPresent()) {
+            UnfitReader reader = unfitReaders.computeIfAbsent(
+                    replica,
+                    key -> new UnfitReader.InGracePeriod(context.tasks().deadline(UNFIT_READER_GRACE)));
+            if (reader instanceof UnfitReader.InGracePeriod(Deadline end) && end.isExpired()) {
                 if (proxy.openReaderConnections(replica) > 0) {
                     proxy.closeReaderConnections(replica, guard);
                     LOG.info(
@@ -198,7 +205,7 @@ final class RouteCheck {
                             managed.definition().name(),
                             replica);
                 }
-                unfitReaders.put(replica, Optional.empty());
+                unfitReaders.put(replica, new UnfitReader.Disconnected());
             }
         }
     }
