@@ -186,7 +186,14 @@ final class NodeHealth implements HealthMonitor.Host {
     public Optional<HealthProblem> failure() {
         return Optional.ofNullable(stopReason.getNow(null))
                 .map(reason -> new HealthProblem(Code.STOPPING, reason))
-                .or(() -> logProvider.unavailabilityReason().map(this::toHealthProblem))
+                .or(() -> logProvider
+                        .nodeCluster()
+                        .status()
+                        .removalMessage()
+                        .map(reason -> new HealthProblem(Code.REMOVED, reason)))
+                .or(() -> logProvider
+                        .unavailabilityReason()
+                        .map(reason -> new HealthProblem(Code.JOURNAL_UNWRITABLE, reason)))
                 .or(this::catchUpProblem);
     }
 
@@ -199,12 +206,6 @@ final class NodeHealth implements HealthMonitor.Host {
         return status.notReadyReason()
                 .filter(reason -> status.healthy())
                 .map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
-    }
-
-    private HealthProblem toHealthProblem(String problem) {
-        NodeClusterStatus status = logProvider.nodeCluster().status();
-        return new HealthProblem(
-                status.removalMessage().equals(Optional.of(problem)) ? Code.REMOVED : Code.JOURNAL_UNWRITABLE, problem);
     }
 
     private boolean isRaft() {

@@ -43,7 +43,10 @@ final class Actions {
     }
 
     static FindingAction explain(ClusterView cluster) {
-        return command(Kind.SHOW_READINESS, FindingAction.EXPLAIN, "why", argument(cluster));
+        FindingAction why =
+                command(Kind.SHOW_READINESS, "Review the evidence and the recovery checks.", "why", argument(cluster));
+        return new FindingAction(
+                why.kind(), why.description(), why.command(), why.failover(), /* onlyExplains= */ true);
     }
 
     static FindingAction showReadiness(ClusterView cluster) {

@@ -8,14 +8,13 @@ import java.util.Optional;
  *
  * @param command the {@code quorate-client} command that performs the action, if there is one
  * @param failover the failover that the action starts, if it starts one
+ * @param onlyExplains whether the action only leads to the evidence
  */
-public record FindingAction(Kind kind, String description, Optional<String> command, Optional<Failover> failover) {
+public record FindingAction(
+        Kind kind, String description, Optional<String> command, Optional<Failover> failover, boolean onlyExplains) {
 
-    /** The description of the action that only leads to the evidence. */
-    public static final String EXPLAIN = "Review the evidence and the recovery checks.";
-
-    public boolean onlyExplains() {
-        return description.equals(EXPLAIN);
+    public FindingAction(Kind kind, String description, Optional<String> command, Optional<Failover> failover) {
+        this(kind, description, command, failover, /* onlyExplains= */ false);
     }
 
     /** Selects the button that the web UI shows. */

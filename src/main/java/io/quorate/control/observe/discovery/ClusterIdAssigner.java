@@ -24,8 +24,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +49,7 @@ public final class ClusterIdAssigner {
     private final ReadModel readModel;
     private final InstantSource clock;
     private final ClusterMatcher matcher;
-    private final Set<String> reportedConflicts = new HashSet<>();
+    private final Map<String, String> reportedConflictsByCluster = new HashMap<>();
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(null);
     private Instant lastCheckAt = Instant.MIN;
 
@@ -174,8 +176,8 @@ public final class ClusterIdAssigner {
         Optional<String> conflict =
                 cluster.aliasConflict().map(aliasConflict -> aliasConflict.describe(cluster.name()));
         if (conflict.isEmpty()) {
-            reportedConflicts.removeIf(reportedConflict -> reportedConflict.startsWith(cluster.name() + " "));
-        } else if (reportedConflicts.add(conflict.get())) {
+            reportedConflictsByCluster.remove(cluster.name());
+        } else if (!conflict.get().equals(reportedConflictsByCluster.put(cluster.name(), conflict.get()))) {
             LOG.warn(conflict.get());
         }
     }

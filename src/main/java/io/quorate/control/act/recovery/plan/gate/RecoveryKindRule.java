@@ -76,9 +76,9 @@ public record RecoveryKindRule(
 
     private static String describeSemiSyncSetting(RecoveryPolicy.Constraints constraints) {
         String settingDescription = constraints.describeSetting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER);
-        return settingDescription.equals("RecoverLockedSemiSyncMaster")
-                ? settingDescription + " or EnforceExactSemiSyncReplicas"
-                : settingDescription;
+        return constraints.overrides().containsKey(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER.name())
+                ? settingDescription
+                : settingDescription + " or EnforceExactSemiSyncReplicas";
     }
 
     private static RecoveryKindRule withClusterFilter(
