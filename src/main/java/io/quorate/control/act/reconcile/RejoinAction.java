@@ -30,10 +30,13 @@ import io.quorate.model.copy.PendingCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,11 +76,29 @@ final class RejoinAction {
     /** For this long after the server's status changed, such a rejoin is also retried if durability is managed. */
     private static final Duration RECONNECT_PERIOD = Duration.ofMinutes(1);
 
+    /** What the earlier rejoins of the server have done. */
+    static final class Attempts {
+        private final Map<String, Integer> failuresByRecoveryUid = new HashMap<>();
+
+        /** The UID of the recovery whose timeline already says that the server will be cloned. */
+        private String cloneAnnouncedRecoveryUid = "";
+
+        private ServerRepair.@Nullable RejoinServer lastEnded;
+
+        /** Prevents a second rejoin if the first did not change the stored status. */
+        private boolean hasEnded(ServerRepair.RejoinServer repair) {
+            return lastEnded != null
+                    && lastEnded.status().recoveryUid().equals(repair.status().recoveryUid())
+                    && lastEnded.status().primary().equals(repair.status().primary())
+                    && (lastEnded.isAfterRestart() || !repair.isAfterRestart());
+        }
+    }
+
     private final RecoveryServices services;
     private final ServerRepair.RejoinServer repair;
     private final ServerStatus status;
     private final InstanceKey key;
-    private final RepairMemory memory;
+    private final Attempts attempts;
     private final Function<OperationRequest, OperationReport> operationRunner;
     private final Instant nodeStartedAt;
     private boolean isCopying;
@@ -85,23 +106,21 @@ final class RejoinAction {
     RejoinAction(
             RecoveryServices services,
             ServerRepair.RejoinServer repair,
-            RepairMemory memory,
+            Attempts attempts,
             Function<OperationRequest, OperationReport> operationRunner,
             Instant nodeStartedAt) {
         this.services = services;
         this.repair = repair;
         this.status = repair.status();
         this.key = status.key();
-        this.memory = memory;
+        this.attempts = attempts;
         this.operationRunner = operationRunner;
         this.nodeStartedAt = nodeStartedAt;
     }
 
     /** Makes one attempt, and returns the minimum time until the next attempt. */
     Duration run() {
-        if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())
-                && status.primary().equals(memory.rejoinEndedBelow)
-                && (memory.hasRejoinEndedAfterRestart || !repair.isAfterRestart())) {
+        if (attempts.hasEnded(repair)) {
             return RETRY_DELAY;
         }
         LOG.info("{} is reachable again; rejoining it below {}", key, status.primary());
@@ -171,7 +190,7 @@ final class RejoinAction {
                     .filter(refusal -> refusal.code() == RefusalCode.ERRANT_TRANSACTIONS)
                     .map(Refusal::reason);
         }
-        boolean isLastAttempt = memory.failedRejoins.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
+        boolean isLastAttempt = attempts.failuresByRecoveryUid.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
         boolean isUnderWay = services.log().state().recordOf(key).has(PendingCopy.class);
         if (!(report instanceof OperationReport.FinishedRun ended) || !isLastAttempt || isUnderWay) {
             return Optional.empty();
@@ -240,14 +259,14 @@ final class RejoinAction {
      * entry is committed.
      */
     private void announceClone(String reason) {
-        if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
+        if (attempts.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
             return;
         }
         String message =
                 key + " will be erased and rebuilt once its errant transactions are exported, because " + reason;
         LOG.warn("{}", message);
         recordSteps(List.of(new RecordSteps.Step(now(), message)));
-        memory.cloneAnnouncedRecoveryUid = status.recoveryUid();
+        attempts.cloneAnnouncedRecoveryUid = status.recoveryUid();
     }
 
     private void handleReport(OperationReport report) {
@@ -280,7 +299,7 @@ final class RejoinAction {
                                 || step.step() instanceof Step.ReadPositions);
         return !isCopying
                 && hasFailedStatement
-                && memory.failedRejoins.merge(status.recoveryUid(), 1, Integer::sum) < MAX_ATTEMPTS;
+                && attempts.failuresByRecoveryUid.merge(status.recoveryUid(), 1, Integer::sum) < MAX_ATTEMPTS;
     }
 
     private boolean isTemporary(Refusal refusal) {
@@ -319,9 +338,7 @@ final class RejoinAction {
                 failureReason.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
         recordSteps(steps);
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
-        memory.rejoinEndedRecoveryUid = status.recoveryUid();
-        memory.rejoinEndedBelow = status.primary();
-        memory.hasRejoinEndedAfterRestart = repair.isAfterRestart();
+        attempts.lastEnded = repair;
     }
 
     private void recordSteps(List<RecordSteps.Step> steps) {

@@ -107,7 +107,7 @@ final class RepairActions {
                 return new RestartReader(services, read.server(), read.end()).run(probeNow);
             }
             case ServerRepair.RejoinServer rejoin -> {
-                return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
+                return new RejoinAction(services, rejoin, memory.rejoins, this::runAndAwait, startedAt).run();
             }
             case ServerRepair.MaintainSemiSync maintain -> maintainSemiSync(maintain, lease);
             case ServerRepair.RepairReplication attempt -> {

@@ -10,11 +10,9 @@ import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What this node remembers about one server between repairs. Losing this state is safe: at worst a message or an
@@ -33,22 +31,7 @@ final class RepairMemory {
     /** Whether the recovery's timeline already says that the fence cannot be enforced. */
     boolean isFenceFailureRecorded;
 
-    /** The UID of the recovery whose timeline already says that the server will be cloned. */
-    String cloneAnnouncedRecoveryUid = "";
-
-    /**
-     * The UID of the recovery for which the server's automatic rejoin has already run. Prevents a second rejoin if the
-     * first did not change the stored status.
-     */
-    String rejoinEndedRecoveryUid = "";
-
-    @Nullable
-    InstanceKey rejoinEndedBelow;
-
-    boolean hasRejoinEndedAfterRestart;
-
-    /** The number of failed automatic rejoins, by the UID of the recovery. */
-    final Map<String, Integer> failedRejoins = new HashMap<>();
+    final RejoinAction.Attempts rejoins = new RejoinAction.Attempts();
 
     Optional<ConvergenceAction> convergence = Optional.empty();
 
