@@ -190,7 +190,8 @@ final class RejoinAction {
                     .filter(refusal -> refusal.code() == RefusalCode.ERRANT_TRANSACTIONS)
                     .map(Refusal::reason);
         }
-        boolean isLastAttempt = attempts.failuresByRecoveryUid.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
+        boolean isLastAttempt =
+                attempts.failuresByRecoveryUid.getOrDefault(status.recoveryUid(), 0) >= MAX_ATTEMPTS - 1;
         boolean isUnderWay = services.log().state().recordOf(key).has(PendingCopy.class);
         if (!(report instanceof OperationReport.FinishedRun ended) || !isLastAttempt || isUnderWay) {
             return Optional.empty();

@@ -151,7 +151,7 @@ public final class SemiSyncExecutor {
                     probe();
                 }
                 case SemiSyncStep.ServerChange change -> {
-                    attempt(change);
+                    attempt(change, /* needsOperator= */ goal instanceof SemiSyncGoal.Unblocked);
                     publish(Set.of(change.server()));
                     earlier = Optional.empty();
                     probe();
@@ -203,7 +203,7 @@ public final class SemiSyncExecutor {
                         now));
     }
 
-    private void attempt(SemiSyncStep.ServerChange change) {
+    private void attempt(SemiSyncStep.ServerChange change, boolean needsOperator) {
         InstanceKey server = change.server();
         if (!madeChanges.add(
                 List.of(server, change.steps().stream().map(Step::describe).toList()))) {
@@ -225,7 +225,7 @@ public final class SemiSyncExecutor {
                 return;
             }
             if (!change.message().isEmpty()) {
-                report(server, change.message(), /* isWarning= */ false);
+                report(server, change.message(), /* isWarning= */ needsOperator);
             }
             if (channel != null) {
                 reconnect(server, channel);
