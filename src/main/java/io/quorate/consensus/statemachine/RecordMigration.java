@@ -66,7 +66,7 @@ public final class RecordMigration {
                 new WritesToRestore(first.id(), first.startedAt(), /* needsSemiSync= */ false)));
     }
 
-    /** Since log format 7, these tags only repeat a candidate's entry in the intent. */
+    /** A candidate that has no entry in the intent gets one. That entry then shows as the tag. */
     private static ReplicatedState withoutCandidateTags(ReplicatedState state, InstanceKey server) {
         ServerRecord record = state.recordOf(server);
         RecoveryHistory history = state.recoveries();
@@ -81,7 +81,6 @@ public final class RecordMigration {
                         : metadata);
         return reset.or(() -> record.get(ReplacedSource.class)
                         .map(replaced -> ofAttachedTarget(history, server, replaced.source())))
-                .filter(_ -> state.format() < Formats.V7)
                 .map(entry -> new IntentChange.AddServerIntent(
                                 entry.wantedSource().orElse(server), server, entry)
                         .applyTo(cleaned)

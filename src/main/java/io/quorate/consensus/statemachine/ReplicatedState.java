@@ -13,6 +13,7 @@ import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.WritesIntent;
 import io.quorate.model.intent.WritesToRestore;
 import java.util.HashSet;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -147,7 +148,7 @@ public record ReplicatedState(
 
     /** The servers that may have a tag. */
     public SortedSet<InstanceKey> taggedServers() {
-        SortedSet<InstanceKey> servers = new TreeSet<>(metadata.storedTags().keySet());
+        NavigableSet<InstanceKey> servers = new TreeSet<>(metadata.storedTags().keySet());
         servers.addAll(metadata.records().keySet());
         clusterIntents()
                 .unfinishedServers()

@@ -8,6 +8,7 @@ import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.demo.sandbox.HeldRequest;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
+import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.demo.sandbox.TestServers;
 import io.quorate.model.Acknowledgers;
 import java.io.IOException;
@@ -60,6 +61,20 @@ final class RelayedCluster implements AutoCloseable {
     void killPrimary(SandboxServer primary) {
         primary.execute("SET GLOBAL read_only = 1");
         primary.kill();
+    }
+
+    /** Kills the primary while it has commits that no replica has received, and no client has seen succeed. */
+    void killPrimaryInCommit(SandboxServer primary) {
+        StallableLink link = primary.link().orElseThrow();
+        link.stallOnly("repl");
+        await(
+                "a commit waits",
+                () -> primary.queryOne(
+                                "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
+                        .isPresent());
+        primary.kill();
+        link.cut();
+        link.restore();
     }
 
     /** Runs an orchestrator command on the leader, which may die before it answers. */
@@ -147,6 +162,10 @@ final class RelayedCluster implements AutoCloseable {
                                                         .orElseThrow())
                                                 > 9));
         assertThat(writableServer()).contains(primary);
+    }
+
+    void stopWriters() {
+        writers.close();
     }
 
     Optional<String> tag(SandboxServer server, String name) {

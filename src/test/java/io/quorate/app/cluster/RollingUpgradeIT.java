@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests upgrades from an earlier release, whose build directory is in the system property {@code quorate.previous}. */
 @Tag("long")
@@ -221,6 +224,64 @@ class RollingUpgradeIT {
         }
     }
 
+    /** While one node is stopped, the others work in the format of the previous release. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void rollsBackATakeoverThatThePreviousReleaseBegan(int upgradedNodes) throws IOException {
+        assumeRollingUpgradeIsSupported();
+        try (RelayedCluster cluster = new RelayedCluster(ServerDistribution.MYSQL_8_4, options())) {
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
+            SandboxServer primary = cluster.awaitWrites();
+            cluster.awaitWhole(primary);
+            HeldRequest opening = new HeldRequest(request -> request.contains("SET GLOBAL read_only = 0"));
+            cluster.hold(opening);
+            var _ = cluster.request("graceful-master-takeover-auto", primary, cluster.servers.get(1));
+            cluster.await("no server is writable", opening.text()::isDone);
+
+            cluster.nodes.nodes().forEach(ClusterNode::kill);
+            cluster.nodes.nodes().subList(0, upgradedNodes).forEach(RollingUpgradeIT::startCurrentBuild);
+
+            assertThat(cluster.awaitWrites()).isEqualTo(primary);
+            opening.deliver();
+            cluster.nodes.nodes().subList(upgradedNodes, 3).forEach(RollingUpgradeIT::startCurrentBuild);
+            cluster.awaitWhole(primary);
+        }
+    }
+
+    @Test
+    void finishesARewindThatThePreviousReleaseBegan(@TempDir Path exports) throws IOException {
+        assumeRollingUpgradeIsSupported();
+        try (RelayedCluster cluster = new RelayedCluster(
+                ServerDistribution.MYSQL_8_4,
+                options()
+                        .with("AutomaticRejoin", "\"rewind\"")
+                        .with("ErrantTransactionsDirectory", "\"" + exports + "\""))) {
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
+            SandboxServer primary = cluster.awaitWrites();
+            primary.execute("GRANT SELECT, REFERENCES ON *.* TO quorate@'%'", "SET PERSIST_ONLY read_only = ON");
+            cluster.awaitWhole(primary);
+            HeldRequest reset = new HeldRequest(request -> request.contains("RESET BINARY LOGS"));
+            cluster.hold(reset);
+            cluster.killPrimaryInCommit(primary);
+            SandboxServer successor = cluster.awaitWrites();
+            primary.start();
+            cluster.await("the rows are undone", reset.text()::isDone);
+
+            cluster.nodes.nodes().forEach(ClusterNode::kill);
+            cluster.nodes.nodes().forEach(RollingUpgradeIT::startCurrentBuild);
+
+            cluster.await(
+                    "the rewind has ended",
+                    () -> cluster.nodes.currentLeader().isPresent()
+                            && cluster.tag(primary, "last-copy").isPresent());
+            reset.deliver();
+            cluster.awaitWhole(successor);
+            cluster.stopWriters();
+            cluster.await(
+                    "both servers have the same rows", () -> checksum(primary).equals(checksum(successor)));
+        }
+    }
+
     @Test
     void carriesOutAnUndoThatThePreviousReleaseLeftPending() throws IOException {
         assumeTrue(logFormatOfPreviousRelease() >= Formats.V6, "earlier releases have no pending undo");
@@ -245,6 +306,10 @@ class RollingUpgradeIT {
             assertThat(cluster.awaitWrites()).isEqualTo(primary);
             cluster.awaitWhole(primary);
         }
+    }
+
+    private static String checksum(SandboxServer server) {
+        return server.queryColumn("CHECKSUM TABLE shop.orders", "Checksum").orElseThrow();
     }
 
     private static void restart(

@@ -71,9 +71,11 @@ class RecordMigrationTest {
         apply(new MetadataChange.PutTag(DB2, WritesToRestore.TAG, "1 " + START));
     }
 
-    @Test
-    void aResetCandidateOfFormat6GetsAnEntryThatItsTagShowsAndCancels() {
-        leaveResetCandidate(Formats.V6);
+    /** A store of format 6 passes through format 7 while a Raft member is stopped. */
+    @ParameterizedTest
+    @ValueSource(ints = {Formats.V6, Formats.V7})
+    void aResetCandidateGetsAnEntryThatItsTagShowsAndCancels(int format) {
+        leaveResetCandidate(format);
         Map<String, String> tags = state.tagsOf(DB2);
 
         migrate();
@@ -90,16 +92,6 @@ class RecordMigrationTest {
         assertThat(state.clusterIntents().entryOf(DB2)).isEmpty();
         assertThat(state.tagsOf(DB2)).isEmpty();
         assertThat(state.annotationsChangedSince(before)).containsExactly(DB2);
-    }
-
-    @Test
-    void aTagOfFormat7WhoseEntryIsGoneRevivesNoWork() {
-        leaveResetCandidate(Formats.V7);
-
-        migrate();
-
-        assertThat(state.clusterIntents().entryOf(DB2)).isEmpty();
-        assertThat(state.tagsOf(DB2)).isEmpty();
     }
 
     @Test

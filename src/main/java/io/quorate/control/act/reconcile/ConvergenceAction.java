@@ -4,6 +4,7 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.IntentChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -35,6 +36,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.RecordEntry.ReconnectIntent;
+import io.quorate.model.RecordEntry.ReplacedSource;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ServerIntent;
@@ -259,6 +261,14 @@ final class ConvergenceAction {
                         && stored.wantedSource().equals(entry.wantedSource()))
                 .ifPresent(stored -> commit(
                         new IntentChange.DropServerIntent(key, stored, action instanceof Done && entry.isRollback())));
+        if (entry.role() == Role.CANDIDATE && storedEntry().isEmpty()) {
+            // A leader of the last release has stored this tag, and the migration would revive the work from it.
+            RecordChange.remove(
+                            key,
+                            state().recordOf(key),
+                            entry.isOfFailover() ? WritesToRestore.class : ReplacedSource.class)
+                    .ifPresent(this::commit);
+        }
     }
 
     private String describe(ServerIntent entry, NextAction action) {
