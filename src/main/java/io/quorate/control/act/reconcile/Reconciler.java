@@ -13,7 +13,7 @@ import io.quorate.control.act.reconcile.plan.FenceRules;
 import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.control.act.reconcile.plan.RepairRules.Trigger;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
-import io.quorate.control.act.recovery.run.FenceAttempts.Retry;
+import io.quorate.control.act.recovery.run.FenceExecutor.Retry;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.observe.readmodel.ClusterView;

@@ -14,7 +14,6 @@ import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.DurabilityRules;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
-import io.quorate.control.act.recovery.run.FenceAttempt;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.semisync.SemiSyncExecutor;
@@ -38,7 +37,6 @@ import org.slf4j.LoggerFactory;
 final class RepairActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairActions.class);
-    private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration RESTORE_RETRY_INTERVAL = Duration.ofSeconds(3);
 
     private final RecoveryServices services;
@@ -85,7 +83,7 @@ final class RepairActions {
             return Duration.ZERO;
         }
         switch (repair) {
-            case ServerRepair.FenceRepair fence -> new FenceAction(services, fence, lease, isUnreachable).run(memory);
+            case ServerRepair.FenceRepair fence -> new StatusAction(services, fence, lease, isUnreachable).run(memory);
             case ServerRepair.ResolveUnfinishedFailover resolution ->
                 new UnfinishedFailoverAction(services, resolution, lease, isUnreachable).run(memory);
             case ServerRepair.FinishReconnect finish ->
@@ -133,20 +131,6 @@ final class RepairActions {
                 throw new IllegalArgumentException("Internal error: no action for " + repair);
         }
         return Duration.ZERO;
-    }
-
-    /**
-     * Retries fencing the old primary without waiting for its next probe, because a hung server can resume, and a
-     * crashed server can be restarted, at any moment. Does not block.
-     *
-     * @param isLeftToProber matches a server for which an attempt is pointless until its prober reaches it
-     */
-    void retryFence(FenceAttempt attempt, Predicate<InstanceKey> isLeftToProber) {
-        services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {
-            if (!isStopped && (isLeftToProber.test(attempt.server()) || !attempt.run())) {
-                retryFence(attempt, isLeftToProber);
-            }
-        });
     }
 
     /**

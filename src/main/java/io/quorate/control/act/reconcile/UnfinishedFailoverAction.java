@@ -3,7 +3,7 @@ package io.quorate.control.act.reconcile;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
-import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -43,16 +43,16 @@ record UnfinishedFailoverAction(
         boolean isReplaced = isSilent || isPromoted(candidate);
         ServerRepair.ChangeStatus change =
                 new ServerRepair.ChangeStatus(repair.status(), isReplaced ? Event.FENCE : Event.REJOINED, "");
-        new FenceAction(services, change, lease, isUnreachable).run(memory);
+        new StatusAction(services, change, lease, isUnreachable).run(memory);
     }
 
     /** Returns false if the server may still be writable, and so needs a fence. */
     private boolean pauseWrites(Instance primary) {
         try {
-            new FenceAction(services, new ServerRepair.PauseWrites(repair.status(), primary), lease, isUnreachable)
+            new StatusAction(services, new ServerRepair.PauseWrites(repair.status(), primary), lease, isUnreachable)
                     .applyWithRetry();
             return true;
-        } catch (FenceAttempts.Failed e) {
+        } catch (FenceExecutor.Failed e) {
             LOG.warn(
                     "Failed to set {} read-only; fencing it: {}",
                     repair.status().key(),
@@ -66,7 +66,7 @@ record UnfinishedFailoverAction(
         InstanceKey candidate = repair.status().primary();
         boolean isWorthProbing = !candidate.equals(repair.status().key()) && !isUnreachable.test(candidate);
         return isWorthProbing || repair.candidateHasReplicas()
-                ? FenceAction.probe(services, candidate)
+                ? StatusAction.probe(services, candidate)
                 : Optional.empty();
     }
 
@@ -84,8 +84,8 @@ record UnfinishedFailoverAction(
         ServerRepair.EnforceFence enforce =
                 new ServerRepair.EnforceFence(fence, candidate, /* wasChangedBySql= */ false);
         try {
-            new FenceAction(services, enforce, lease, isUnreachable).applyWithRetry();
-        } catch (FenceAttempts.Failed e) {
+            new StatusAction(services, enforce, lease, isUnreachable).applyWithRetry();
+        } catch (FenceExecutor.Failed e) {
             LOG.warn(
                     "Failed to set the candidate {} read-only. If it stays writable, {} is fenced; check both servers: {}",
                     fence.key(),

@@ -27,7 +27,7 @@ import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.ClusterLookup;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.diagnose.analysis.ForcedReconnect;
@@ -141,7 +141,7 @@ class ReconcilerTest {
     void aFenceWaitsWhileAnotherTaskFencesTheSameServer(boolean isStartedByFailover) {
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        FenceAttempts.FenceLock lockOfOtherAttempt = activity.fences().acquireLock(DB1, tasks);
+        FenceExecutor.FenceLock lockOfOtherAttempt = activity.fences().acquireLock(DB1, tasks);
         List<List<String>> callsWhileWaiting = new ArrayList<>();
         tasks.whileWaiting = () -> {
             callsWhileWaiting.add(calls("db1"));
@@ -162,7 +162,7 @@ class ReconcilerTest {
     void aFenceDoesNotWaitForeverForAnAttemptThatIsStuck() {
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        try (FenceAttempts.FenceLock lockOfStuckAttempt = activity.fences().acquireLock(DB1, tasks)) {
+        try (FenceExecutor.FenceLock lockOfStuckAttempt = activity.fences().acquireLock(DB1, tasks)) {
             observe("db1");
         }
 

@@ -40,7 +40,7 @@ public final class LateReturnWatch implements AutoCloseable {
     /** Watches the primary that a takeover has demoted. */
     public static LateReturnWatch afterDemotion(RecoveryContext context) {
         InstanceKey key = context.request().failure().key();
-        return start(context, () -> true, FenceAttempts.readOnlyPlan(key, PROBE_TIMEOUT, Optional.empty()));
+        return start(context, () -> true, FenceExecutor.readOnlyPlan(key, PROBE_TIMEOUT, Optional.empty()));
     }
 
     public static LateReturnWatch start(RecoveryContext context, BooleanSupplier mayBeBack, Plan setReadOnlyPlan) {

@@ -23,7 +23,7 @@ public final class RecoveryActivity {
     private final Set<InstanceKey> reconnectingReplicas = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> awaitedPrimaries = ConcurrentHashMap.newKeySet();
     private final Map<String, PromotionPoint> promotionPoints = new ConcurrentHashMap<>();
-    private final FenceAttempts fences = new FenceAttempts();
+    private final FenceExecutor fences = new FenceExecutor();
     private final BiConsumer<String, Duration> phaseDurationListener;
     private volatile Function<InstanceKey, RecoveryProxies> proxyLookup = server -> RecoveryProxies.NONE;
     private volatile Reconnector reconnector = (replica, channel, onEnded) -> false;
@@ -40,7 +40,7 @@ public final class RecoveryActivity {
         this.phaseDurationListener = phaseDurationListener;
     }
 
-    public FenceAttempts fences() {
+    public FenceExecutor fences() {
         return fences;
     }
 

@@ -9,7 +9,7 @@ import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -186,7 +186,7 @@ public final class IsolationGuard {
     private void fence(Member member) {
         InstanceKey key = member.key();
         Instance lastKnownInstance = member.instance().orElseThrow();
-        try (ServerGateway server = services.gateways().withTimeout(key, FenceAttempts.READ_ONLY_TIMEOUT)) {
+        try (ServerGateway server = services.gateways().withTimeout(key, FenceExecutor.READ_ONLY_TIMEOUT)) {
             // Read only the status: a full probe could hang on the binary log while commits wait for semi-sync.
             ReplicationStatus status = server.readStatus();
             if (!status.isReadOnly()) {
@@ -214,7 +214,7 @@ public final class IsolationGuard {
             if (begun != null && !interruptedFences.containsKey(key)) {
                 recordFence(server, begun);
             }
-        } catch (ServerException | FenceAttempts.Failed e) {
+        } catch (ServerException | FenceExecutor.Failed e) {
             LOG.warn(
                     "Data center {} is isolated, and {} may still accept writes; retrying: {}",
                     dataCenter,
@@ -243,7 +243,7 @@ public final class IsolationGuard {
                 if (begun.equals(interruptedFences.get(key)) && age.compareTo(WritesToRestore.TIME_LIMIT) < 0) {
                     if (server.readStatus().isReadOnly() && server.uptime().compareTo(age) >= 0) {
                         recordFence(server, begun);
-                    } else if (age.compareTo(FenceAttempts.READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
+                    } else if (age.compareTo(FenceExecutor.READ_ONLY_TIMEOUT.multipliedBy(2)) < 0) {
                         // The earlier process's statement may still be waiting for a lock.
                         return;
                     }

@@ -134,7 +134,7 @@ class ResumedFailoverTest {
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
         assertThat(fixture.servers.server("db3").source()).contains(key("db4"));
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
-        assertThat(fixture.log.steps("uid-2")).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
+        assertThat(fixture.log.steps("uid-2")).contains(FenceExecutor.candidateFenceMessage(Topologies.key("db2")));
     }
 
     /** Clients may already use the candidate, and a newly promoted primary is not replaced automatically. */

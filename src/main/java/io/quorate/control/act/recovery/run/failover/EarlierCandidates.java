@@ -7,7 +7,7 @@ import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.OpeningPlanner;
-import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.RecoveryContext;
@@ -295,7 +295,7 @@ final class EarlierCandidates {
     /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
     private Instance probeAfterFence(Instance candidate) throws FailoverAborted {
         FailoverAborted.throwIfInterrupted(intent.awaitCommit());
-        try (FenceAttempts.FenceLock lock =
+        try (FenceExecutor.FenceLock lock =
                 context.services().activity().fences().acquireLock(candidate.key(), context.tasks())) {
             return probe(candidate.key()).orElse(candidate);
         }
@@ -359,7 +359,7 @@ final class EarlierCandidates {
 
     private void fenceIfNecessary(InstanceKey candidate) {
         if (!state.fencedCandidates.contains(candidate)) {
-            state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
+            state.progress.addError(FenceExecutor.candidateFenceMessage(candidate));
             fence(candidate, "it is unreachable");
         }
     }

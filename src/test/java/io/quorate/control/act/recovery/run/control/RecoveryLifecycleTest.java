@@ -14,7 +14,7 @@ import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.control.act.operations.run.FakeServer;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.run.FenceAttempts;
+import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.Incident;
 import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
@@ -446,7 +446,7 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(incident.timeline()).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
+        assertThat(incident.timeline()).contains(FenceExecutor.candidateFenceMessage(Topologies.key("db2")));
         assertThat(incident.servers.server("db2").calls()).contains("setReadOnly false", "setReadOnly true");
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
     }

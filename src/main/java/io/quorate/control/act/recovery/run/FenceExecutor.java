@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * server take turns, so that their statements normally do not interleave. An overlap is safe: each attempt only
  * restricts the server, and never kills sessions of Quorate's account. Thread-safe.
  */
-public final class FenceAttempts {
+public final class FenceExecutor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FenceAttempts.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FenceExecutor.class);
 
     /** How long the statement of {@link #setReadOnly} may wait for locks. */
     public static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);

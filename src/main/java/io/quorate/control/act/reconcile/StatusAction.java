@@ -17,8 +17,8 @@ import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.control.act.reconcile.plan.FenceEvidence;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.run.FenceAttempts;
-import io.quorate.control.act.recovery.run.FenceAttempts.Failed;
+import io.quorate.control.act.recovery.run.FenceExecutor;
+import io.quorate.control.act.recovery.run.FenceExecutor.Failed;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * Decides whether to enforce or end the fence of one server, and records its status. It probes the current primary
  * first, because an operator may have switched roles since the last poll. Blocks the calling thread.
  */
-final class FenceAction {
+final class StatusAction {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FenceAction.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StatusAction.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryServices services;
@@ -60,7 +60,7 @@ final class FenceAction {
      * @param isUnreachable matches servers that are known to be unreachable; they are not probed, to avoid waiting for
      *     a timeout
      */
-    FenceAction(
+    StatusAction(
             RecoveryServices services,
             ServerRepair.FenceRepair repair,
             LeaderLease lease,
@@ -184,7 +184,7 @@ final class FenceAction {
 
     private void recordRejoin(InstanceKey source) throws Failed {
         if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
-            try (ServerWriter gateway = services.gateways().forChanges(key, claim(), FenceAttempts.READ_ONLY_TIMEOUT)) {
+            try (ServerWriter gateway = services.gateways().forChanges(key, claim(), FenceExecutor.READ_ONLY_TIMEOUT)) {
                 gateway.clients().setOfflineMode(false);
             } catch (ServerException e) {
                 throw new Failed(String.valueOf(e.getMessage()), e.isChangeUnconfirmed());
