@@ -10,8 +10,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.model.Annotations;
 import io.quorate.model.RecordEntry;
 import java.io.File;
@@ -188,6 +190,15 @@ class LayersTest {
                         || access.getTargetOwner().getPackageName().equals(ReservedTags.class.getPackageName())
                         || access.getTargetOwner().isEquivalentTo(MetadataChange.PutTag.class)
                         || access.getTargetOwner().isEquivalentTo(MetadataChange.DeleteTag.class));
+    }
+
+    @Test
+    void onlyTheWriteGateMakesAServerWritable() {
+        assertThat(classes.stream().flatMap(type -> type.getAccessesFromSelf().stream()))
+                .filteredOn(access -> access.getName().equals("makeWritable")
+                        && access.getTargetOwner().isAssignableTo(ServerWriter.class))
+                .isNotEmpty()
+                .allMatch(access -> access.getOriginOwner().isEquivalentTo(WriteGate.class));
     }
 
     @Test

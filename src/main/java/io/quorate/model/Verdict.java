@@ -27,12 +27,21 @@ public sealed interface Verdict {
         return new Refused(reason);
     }
 
+    static Verdict refusedIf(boolean isUnsafe, String reason) {
+        return isUnsafe ? refused(reason) : allowed();
+    }
+
     static Verdict unknown(String reason) {
         return new Unknown(reason);
     }
 
     default boolean isAllowed() {
         return this instanceof Allowed;
+    }
+
+    /** False for {@link Unknown}, which is worth asking about again. */
+    default boolean isRefused() {
+        return this instanceof Refused;
     }
 
     /** Asks the next rule only if this one allows the work. */

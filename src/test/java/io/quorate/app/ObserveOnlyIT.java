@@ -153,7 +153,8 @@ class ObserveOnlyIT {
                 .with(new MySqlSettings.Options(-1, true, true));
         try (ServerWriter gateway =
                 singleAccountGateways(settings, InstantSource.system()).forChanges(replica.key(), TestClaims.CLAIM)) {
-            assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");
+            assertThatThrownBy(() -> gateway.makeWritable(Duration.ofSeconds(30)))
+                    .hasMessageContaining("ObserveOnly");
             assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                     .hasMessageContaining("ObserveOnly");
         }

@@ -92,18 +92,15 @@ public interface ServerWriter extends ServerGateway {
     void resetReplication(String channel) throws ServerException;
 
     /**
-     * Sets the server read-only or makes it writable. {@code withSuperReadOnly} also sets {@code super_read_only}.
-     * Making the server writable always clears both variables, {@code super_read_only} first.
+     * Sets the server read-only. {@code withSuperReadOnly} also sets {@code super_read_only}.
      *
      * @param lockWaitTimeout how long setting read-only may wait for other sessions' statements, commits and table
      *     locks before the server aborts the statement; whole seconds, at least one
      */
-    void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
+    void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
 
-    /** Uses a lock wait timeout of 30 seconds. */
-    default void setReadOnly(boolean readOnly, boolean withSuperReadOnly) throws ServerException {
-        setReadOnly(readOnly, withSuperReadOnly, Duration.ofSeconds(30));
-    }
+    /** Clears {@code super_read_only} and then {@code read_only}. {@code LayersTest} allows only {@code WriteGate} to call this. */
+    void makeWritable(Duration lockWaitTimeout) throws ServerException;
 
     /**
      * Enables or disables the source side of semi-sync. Without the plugin, disabling does nothing and enabling fails.

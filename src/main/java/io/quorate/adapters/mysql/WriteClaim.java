@@ -1,6 +1,6 @@
 package io.quorate.adapters.mysql;
 
-import java.util.Optional;
+import io.quorate.model.Verdict;
 
 /**
  * The right of one piece of work to change servers.
@@ -27,13 +27,17 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
     /** Called from any thread, and must not block. */
     @FunctionalInterface
     public interface Check {
-        /** Why the work must not change a server now; empty if it may. */
-        Optional<String> rejectionReason();
+        /** Whether the work may change a server now. Unknown while a majority has yet to confirm the lease. */
+        Verdict check();
+
+        default boolean allows() {
+            return check().isAllowed();
+        }
     }
 
     /** For {@code quorate prepare}, and for the fence in an isolated data center. No leader ends the sessions of this claim. */
     public static WriteClaim withoutLeader(String holder) {
-        return new WriteClaim(Kind.WITHOUT_LEADER, holder, Optional::empty, Optional::empty);
+        return new WriteClaim(Kind.WITHOUT_LEADER, holder, Verdict::allowed, Verdict::allowed);
     }
 
     public boolean needsAdmission() {
@@ -41,10 +45,10 @@ public record WriteClaim(Kind kind, String holder, Check lease, Check precedence
     }
 
     public WriteClaim asFence() {
-        return needsAdmission() ? new WriteClaim(Kind.FENCE, holder, lease, Optional::empty) : this;
+        return needsAdmission() ? new WriteClaim(Kind.FENCE, holder, lease, Verdict::allowed) : this;
     }
 
-    Optional<String> rejectionReason() {
-        return lease.rejectionReason().or(precedence::rejectionReason);
+    Verdict check() {
+        return lease.check().and(precedence::check);
     }
 }

@@ -95,7 +95,7 @@ public final class WriterSessions {
     }
 
     private static <E extends Exception> void requireClaim(WriteClaim claim, Commands<E> session) throws E {
-        Optional<String> reason = claim.rejectionReason();
+        Optional<String> reason = claim.check().objection();
         if (reason.isPresent()) {
             throw session.refusal(reason.get());
         }
@@ -212,7 +212,7 @@ public final class WriterSessions {
         }
 
         private void revokeIfClaimHasEnded() {
-            if (isChanging && claim.precedence().rejectionReason().isPresent()) {
+            if (isChanging && !claim.precedence().allows()) {
                 abandon();
             }
         }

@@ -125,7 +125,7 @@ class BrokenConnectionIT {
     @Test
     void aServerThatRestartedBetweenCallsBecomesWritableOnlyAfterAProbe() throws ServerException {
         restartReadOnly();
-        gateway.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
+        gateway.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
 
         assertThatThrownBy(this::makeWritable).isInstanceOf(ServerException.class);
         assertThat(server.reportsReadOnly()).isTrue();
@@ -155,13 +155,13 @@ class BrokenConnectionIT {
             firewall.blackholeOpenConnections();
 
             await().pollDelay(Duration.ofMillis(1100))
-                    .untilAsserted(() -> idle.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ false));
+                    .untilAsserted(() -> idle.setReadOnly(/* withSuperReadOnly= */ false, Duration.ofSeconds(30)));
         }
         assertThat(server.reportsReadOnly()).isTrue();
     }
 
     private void makeWritable() throws ServerException {
-        gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
+        gateway.makeWritable(Duration.ofSeconds(30));
     }
 
     private void restartReadOnly() {

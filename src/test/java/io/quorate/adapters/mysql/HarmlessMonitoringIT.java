@@ -79,9 +79,9 @@ class HarmlessMonitoringIT {
             server.resume();
         }
         try (ServerWriter gateway = gateways.forChanges(server.key(), TestClaims.CLAIM)) {
-            gateway.setReadOnly(true, true);
+            gateway.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
             assertThat(gateway.readStatus().isReadOnly()).isTrue();
-            gateway.setReadOnly(false, false);
+            gateway.makeWritable(Duration.ofSeconds(30));
         }
         assertThat(globalStatus("Aborted_connects")).isEqualTo(abortedConnectsBefore);
         assertThat(globalStatus("Connections") - connectionsBefore).isLessThan(12);

@@ -12,6 +12,7 @@ import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.demo.sandbox.StallableLink;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -107,7 +108,7 @@ class WriterSessionsIT {
 
         void anEndedClaimSendsNothing() {
             try (ServerWriter writer = leader(4).forChanges(key, endedClaim())) {
-                assertThatThrownBy(() -> writer.setReadOnly(false, false))
+                assertThatThrownBy(() -> writer.makeWritable(Duration.ofSeconds(30)))
                         .isInstanceOfSatisfying(
                                 ServerException.class,
                                 e -> assertThat(e.isNotAdmitted()).isTrue());
@@ -146,12 +147,17 @@ class WriterSessionsIT {
         }
 
         private static WriteClaim endedClaim() {
-            return new WriteClaim(WriteClaim.Kind.OPERATION, "test", () -> Optional.of("deposed"), Optional::empty);
+            return new WriteClaim(
+                    WriteClaim.Kind.OPERATION, "test", () -> Verdict.refused("deposed"), Verdict::allowed);
         }
 
         private static void startSettingReadOnly(ServerWriter writer, boolean isReadOnly) {
             new Thread(new FutureTask<>(() -> {
-                        writer.setReadOnly(isReadOnly, /* withSuperReadOnly= */ true);
+                        if (isReadOnly) {
+                            writer.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
+                        } else {
+                            writer.makeWritable(Duration.ofSeconds(30));
+                        }
                         return true;
                     }))
                     .start();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -136,19 +136,19 @@ class WriterSessionsTest {
 
     @Test
     void aStatementOnItsWayEndsWithItsClaim() {
-        AtomicReference<Optional<String>> obstacle = new AtomicReference<>(Optional.empty());
+        AtomicReference<Verdict> obstacle = new AtomicReference<>(Verdict.allowed());
         sessions.admit(
                         KEY,
                         new WriteClaim(
                                 WriteClaim.Kind.REPAIR,
                                 "test",
-                                Optional::empty,
+                                Verdict::allowed,
                                 () -> Objects.requireNonNull(obstacle.get())),
                         new Session(1))
                 .setChanging(true);
         sessions.admit(KEY, TestClaims.CLAIM, new Session(2)).setChanging(true);
 
-        obstacle.set(Optional.of("a recovery has begun"));
+        obstacle.set(Verdict.refused("a recovery has begun"));
 
         assertThat(sweep()).isTrue();
         assertThat(marked).containsOnlyKeys(2L);

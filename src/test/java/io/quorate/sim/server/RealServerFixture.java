@@ -111,7 +111,7 @@ final class RealServerFixture implements ContractServerFixture {
         inserts.forEach(tasks::await);
         inserts.clear();
         onEachServer(gateway -> {
-            gateway.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ true);
+            gateway.makeWritable(Duration.ofSeconds(30));
             gateway.stopReplication("", ReplicationThreads.BOTH);
             gateway.resetReplication("");
         });

@@ -100,8 +100,8 @@ abstract class ServerContract {
         for (int replica : List.of(REPLICA_A_INDEX, REPLICA_B_INDEX)) {
             servers.replicate(replica, PRIMARY_INDEX);
         }
-        replicaA.setReadOnly(true, /* withSuperReadOnly= */ true);
-        replicaB.setReadOnly(true, /* withSuperReadOnly= */ true);
+        replicaA.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
+        replicaB.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
         commit(PRIMARY_INDEX, 1);
         awaitApplied(replicaA, primary);
         awaitApplied(replicaB, primary);
@@ -155,7 +155,7 @@ abstract class ServerContract {
         softly.assertThat(awaitOutcome(servers.insert(REPLICA_A_INDEX, 9))).isEqualTo(REJECTED);
         softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
-        replicaA.setReadOnly(false, /* withSuperReadOnly= */ false);
+        replicaA.makeWritable(Duration.ofSeconds(30));
 
         softly.assertThat(replicaA.readStatus().isReadOnly()
                         || replicaA.readStatus().isSuperReadOnly())
@@ -341,7 +341,7 @@ abstract class ServerContract {
         replicaB.stopReplication("", BOTH);
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
-        primary.setReadOnly(true, /* withSuperReadOnly= */ true);
+        primary.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
         promote(replicaA);
         commit(REPLICA_A_INDEX, 3);
 
@@ -456,7 +456,7 @@ abstract class ServerContract {
 
     @Test
     void anErrantTransactionStopsReplicationOnlyOnMariaDbInStrictMode() throws ServerException {
-        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
+        replicaA.makeWritable(Duration.ofSeconds(30));
         commit(REPLICA_A_INDEX, 9);
         softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
                 .isFalse();
@@ -475,7 +475,7 @@ abstract class ServerContract {
 
     @Test
     void aDuplicateRowStopsTheSqlThreadUntilTheTransactionIsSkipped() throws ServerException {
-        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
+        replicaA.makeWritable(Duration.ofSeconds(30));
         commit(REPLICA_A_INDEX, 2);
         commit(PRIMARY_INDEX, 2);
         await(
@@ -507,7 +507,7 @@ abstract class ServerContract {
         if (isMariaDb()) {
             servers.disableGtidStrictMode(REPLICA_A_INDEX);
         }
-        replicaA.setReadOnly(false, /* withSuperReadOnly= */ true);
+        replicaA.makeWritable(Duration.ofSeconds(30));
         commit(REPLICA_A_INDEX, 8);
         commit(REPLICA_A_INDEX, 9);
         commit(PRIMARY_INDEX, 2);
@@ -688,7 +688,7 @@ abstract class ServerContract {
     void aHungServerExecutesAnAbandonedStatementWhenItResumes() throws ServerException {
         servers.hang(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
-                servers.fork(() -> failureOf(() -> replicaA.setReadOnly(false, /* withSuperReadOnly= */ true)));
+                servers.fork(() -> failureOf(() -> replicaA.makeWritable(Duration.ofSeconds(30))));
         await(
                 "the statement to be sent",
                 () -> replicaA.replyWaitTime()
@@ -745,7 +745,7 @@ abstract class ServerContract {
     void aWaitingCommitBlocksSetReadOnlyAndSucceedsWhenSemiSyncIsDisabled() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
 
-        softly.assertThat(errorNumberOf(() -> primary.setReadOnly(true, /* withSuperReadOnly= */ true, SECOND)))
+        softly.assertThat(errorNumberOf(() -> primary.setReadOnly(/* withSuperReadOnly= */ true, SECOND)))
                 .isEqualTo(1205);
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
 
@@ -757,8 +757,8 @@ abstract class ServerContract {
     void aKilledClientGetsNoAcknowledgementForItsWaitingCommit() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
         ServerWriter secondConnection = connect(PRIMARY_INDEX);
-        CompletableFuture<Integer> setReadOnlyError = servers.fork(() ->
-                errorNumberOf(() -> secondConnection.setReadOnly(true, /* withSuperReadOnly= */ true, LONG_TIMEOUT)));
+        CompletableFuture<Integer> setReadOnlyError = servers.fork(
+                () -> errorNumberOf(() -> secondConnection.setReadOnly(/* withSuperReadOnly= */ true, LONG_TIMEOUT)));
         await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
@@ -895,7 +895,7 @@ abstract class ServerContract {
         replica.stopReplication("", BOTH);
         replica.resetReplication("");
         replica.history().continueSequenceNumbers();
-        replica.setReadOnly(false, /* withSuperReadOnly= */ true);
+        replica.makeWritable(Duration.ofSeconds(30));
     }
 
     private void repoint(ServerWriter replica, int source) throws ServerException {

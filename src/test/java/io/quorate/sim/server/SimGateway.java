@@ -330,12 +330,13 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
-    public void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) throws ServerException {
-        if (!readOnly) {
-            connection.change(
-                    Statement.Kind.MAKE_WRITABLE, "SET GLOBAL read_only = 0", server -> server.commits.makeWritable());
-            return;
-        }
+    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+        connection.change(
+                Statement.Kind.MAKE_WRITABLE, "SET GLOBAL read_only = 0", server -> server.commits.makeWritable());
+    }
+
+    @Override
+    public void setReadOnly(boolean withSuper, Duration lockWaitTimeout) throws ServerException {
         connection.call(Collections.max(List.of(lockWaitTimeout.plus(TIMEOUT_MARGIN), connection.callTimeout)), () -> {
             connection.executeBlocking(
                     Statement.Kind.SET_READ_ONLY,

@@ -151,14 +151,19 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
-            throws ServerException {
-        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
+    public void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException {
+        Duration timeout = lockWaitTimeout.plus(GRACE_PERIOD);
         call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
-            if (!readOnly) {
-                knownProcess.requireUnchanged(connection);
-            }
-            commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
+            commands.setReadOnly(connection, /* readOnly= */ true, withSuperReadOnly, lockWaitTimeout);
+            return true;
+        });
+    }
+
+    @Override
+    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+        call(callTimeout, connection -> {
+            knownProcess.requireUnchanged(connection);
+            commands.setReadOnly(connection, /* readOnly= */ false, /* withSuperReadOnly= */ false, lockWaitTimeout);
             return true;
         });
     }

@@ -258,9 +258,14 @@ public final class RecordingWriter implements ServerWriter {
     }
 
     @Override
-    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
-            throws ServerException {
-        run(() -> commands.setReadOnly(session, readOnly, withSuperReadOnly, lockWaitTimeout));
+    public void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException {
+        run(() -> commands.setReadOnly(session, /* readOnly= */ true, withSuperReadOnly, lockWaitTimeout));
+    }
+
+    @Override
+    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+        run(() ->
+                commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ false, lockWaitTimeout));
     }
 
     @Override

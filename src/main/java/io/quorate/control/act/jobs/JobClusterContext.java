@@ -92,10 +92,10 @@ class JobClusterContext implements JobContext {
 
     private void requireLease() {
         Deadline deadline = tasks.deadline(LEASE_TIMEOUT);
-        while (guard().rejectionReason().isPresent() && guard().isRejectionTemporary() && !deadline.isExpired()) {
+        while (guard().check() instanceof Verdict.Unknown && !deadline.isExpired()) {
             tasks.sleep(POLL_INTERVAL);
         }
-        guard().rejectionReason().ifPresent(reason -> {
+        guard().check().objection().ifPresent(reason -> {
             throw new JobInterrupted(reason);
         });
     }

@@ -7,6 +7,7 @@ import io.quorate.consensus.statemachine.JobRegistry;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.model.Verdict;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobSchedule;
@@ -15,7 +16,6 @@ import io.quorate.model.jobs.WorkState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -161,8 +161,7 @@ public final class JobRunner {
     }
 
     private void startWorker(Job job, JobCluster work, JobDefinition definition) {
-        StepGuard guard =
-                LeaderLease.acquire(log).and(() -> isStopped ? Optional.of("this node is stopping") : Optional.empty());
+        StepGuard guard = LeaderLease.acquire(log).and(() -> Verdict.refusedIf(isStopped, "this node is stopping"));
         ClusterWorker worker = new ClusterWorker(
                 new JobClusterContext.Assignment(services, job.id(), work.clusterId(), guard), definition);
         workers.put(work.clusterId(), job.id());

@@ -103,18 +103,18 @@ final class ConvergenceAction {
     /** Makes one attempt, and returns the minimum time until the next. */
     Duration attempt(ServerRepair.Converge repair, LeaderLease lease) {
         retryDelay = Duration.ZERO;
-        StepGuard guard = lease.and(() -> ConvergenceRule.reasonToWait(
+        StepGuard guard = lease.and(() -> ConvergenceRule.mayChange(
                 repair,
                 state(),
                 services.activity().isMoving(key),
                 services.tasks().instant()));
-        if (guard.rejectionReason().isPresent()) {
+        if (!guard.allows()) {
             return retryDelay;
         }
         awaitedAcknowledger.watch(repair);
         int earlierPlans = planCount;
         NextAction action = converge(repair, guard);
-        if (guard.rejectionReason().isPresent()) {
+        if (!guard.allows()) {
             return retryDelay;
         }
         if (planCount > earlierPlans) {
@@ -182,7 +182,7 @@ final class ConvergenceAction {
     }
 
     private PlanReport run(Plan plan, ServerRepair.Converge repair, StepGuard guard) {
-        if (wasRunning && guard.rejectionReason().isEmpty()) {
+        if (wasRunning && guard.allows()) {
             storedEntry()
                     .filter(stored -> stored.equals(repair.entry()) && stored.isStoppedReplica())
                     .ifPresent(stored ->

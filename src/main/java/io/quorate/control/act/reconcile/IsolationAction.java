@@ -21,13 +21,14 @@ import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
-import io.quorate.control.act.reconcile.plan.IsolationRules.Verdict;
+import io.quorate.control.act.reconcile.plan.IsolationRules.Decision;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.RecordEntry.IsolationFence;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -84,9 +85,9 @@ final class IsolationAction {
                         .toList();
         try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Check first, because taking the lock costs a commit and most checks end with waiting.
-            Verdict verdict = probeAndDecide(gateway, otherServers);
-            if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
-                return verdict == Verdict.OBSOLETE;
+            Decision decision = probeAndDecide(gateway, otherServers);
+            if (decision != Decision.MAKE_WRITABLE || !lease.allows()) {
+                return decision == Decision.OBSOLETE;
             }
             Instant now = services.tasks().instant();
             Outcome lockOutcome = commit(new MetadataChange.LockServers(
@@ -100,8 +101,10 @@ final class IsolationAction {
             }
             try {
                 // Check again, because an operation may have changed the server before the lock was taken.
-                verdict = probeAndDecide(gateway, otherServers);
-                return verdict == Verdict.MAKE_WRITABLE ? makeWritable(lock.id(), now) : verdict == Verdict.OBSOLETE;
+                decision = probeAndDecide(gateway, otherServers);
+                return decision == Decision.MAKE_WRITABLE
+                        ? makeWritable(lock.id(), now)
+                        : decision == Decision.OBSOLETE;
             } finally {
                 // No need to wait: if the unlock is never committed, the lock expires.
                 var _ = services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
@@ -109,14 +112,14 @@ final class IsolationAction {
         }
     }
 
-    private Verdict probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
-        Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), otherServers);
-        if (verdict == Verdict.OBSOLETE) {
+    private Decision probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
+        Decision decision = IsolationRules.decision(repair, gateway.probe(), otherServers);
+        if (decision == Decision.OBSOLETE) {
             LOG.warn(
                     "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
                     key);
         }
-        return verdict;
+        return decision;
     }
 
     private boolean makeWritable(long lockId, Instant checkedAt) {
@@ -127,8 +130,8 @@ final class IsolationAction {
         steps.add(new Step.SetReadOnly(key, /* readOnly= */ false, /* superReadOnly= */ false, REPLY_TIMEOUT));
         Plan plan = Plan.of(
                 Stage.of("End the isolation fence", new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)));
-        StepGuard guard = () ->
-                mayChangeServer(lockId) ? Optional.empty() : Optional.of("its lock has ended, or a recovery has begun");
+        StepGuard guard =
+                () -> Verdict.refusedIf(!mayChangeServer(lockId), "its lock has ended, or a recovery has begun");
         WriteGate gate = WriteGate.requiring(
                 () -> WriteRequirements.asProbed(repair.cluster(), key).notRestartedSince(checkedAt));
         try (ServerWriters writers = services.writers(WriteClaim.Kind.OPERATION, IsolationFence.TAG, lease, guard)) {
@@ -154,7 +157,7 @@ final class IsolationAction {
                 && lock.id() == lockId
                 && lock.isActiveAt(services.tasks().instant())
                 && !IsolationRules.mayHaveBeenReplaced(state, key, repair.cluster())
-                && lease.rejectionReason().isEmpty();
+                && lease.allows();
     }
 
     private Outcome commit(Change change) {

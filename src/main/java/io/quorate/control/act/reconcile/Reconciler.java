@@ -259,7 +259,7 @@ public final class Reconciler {
     private void startDueRepairs(RepairSchedule schedule) {
         // Take the lease before reading the state, so that a repair cannot act on state from before a leader change.
         LeaderLease lease = LeaderLease.acquire(log);
-        if (lease.rejectionReason().isPresent() || actions.isStopped()) {
+        if (!lease.allows() || actions.isStopped()) {
             return;
         }
         for (RepairSchedule.Claim claim : schedule.claimDueRepairs(() -> facts(schedule))) {

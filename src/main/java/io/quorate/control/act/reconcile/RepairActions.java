@@ -79,7 +79,7 @@ final class RepairActions {
      * @return the minimum time until the same rule may repair this server again
      */
     Duration run(ServerRepair repair, RepairMemory memory, LeaderLease lease) {
-        if (lease.rejectionReason().isPresent()) {
+        if (!lease.allows()) {
             return Duration.ZERO;
         }
         switch (repair) {
@@ -150,7 +150,7 @@ final class RepairActions {
             gateway.readStatus();
             long currentTimeout = gateway.netTimeout();
             if (services.log().state().recordOf(replica).entries().contains(repair.entry())
-                    && lease.rejectionReason().isEmpty()
+                    && lease.allows()
                     && Claims.recoveryOn(services.log().state(), replica).isEmpty()) {
                 if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
                     gateway.restoreNetTimeout(currentTimeout, repair.seconds());
@@ -170,8 +170,7 @@ final class RepairActions {
                 "semi-sync",
                 lease,
                 () -> DurabilityRules.mayContinue(services.log().state(), services.policies(), repair, begunAt)
-                        .objection()
-                        .or(lease::rejectionReason),
+                        .and(lease::check),
                 server -> DurabilityRules.mayChange(
                         services.log().state(),
                         repair.topology(),

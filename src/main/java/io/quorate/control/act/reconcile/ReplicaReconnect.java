@@ -25,6 +25,7 @@ import io.quorate.model.RepairProgress;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -99,9 +100,9 @@ final class ReplicaReconnect {
                         WriteClaim.Kind.RECONNECT,
                         ReconnectIntent.TAG,
                         LeaderLease.inAnyEpoch(log),
-                        () -> isSwitchingThread && permission.get() != Permission.GRANTED
-                                ? Optional.of("its source is being replaced")
-                                : Optional.empty()));
+                        () -> Verdict.refusedIf(
+                                isSwitchingThread && permission.get() != Permission.GRANTED,
+                                "its source is being replaced")));
         this.key = replica;
         this.channel = channel;
         this.permission = permission;

@@ -155,7 +155,7 @@ final class ReplicationRepairAction {
 
     /** Returns whether the tag is known to have this value. Otherwise the rule decides again after the next probe. */
     private boolean put(RepairProgress progress) {
-        if (lease.rejectionReason().isPresent()) {
+        if (!lease.allows()) {
             return false;
         }
         return stored().equals(Optional.of(progress))

@@ -26,6 +26,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
+import io.quorate.model.Verdict;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.util.HashMap;
@@ -151,7 +152,7 @@ final class StatusAction {
 
     /** Returns false if the lease has ended or the status has changed. */
     private boolean setReadOnly(Optional<Step> laterStep) throws Failed {
-        StepGuard guard = lease.and(this::outdatedReason);
+        StepGuard guard = lease.and(this::checkStatus);
         return services.activity().fences().setReadOnly(services, key, laterStep, claim(), guard);
     }
 
@@ -233,15 +234,15 @@ final class StatusAction {
     }
 
     private WriteClaim claim() {
-        return new WriteClaim(WriteClaim.Kind.FENCE, status.recoveryUid(), lease, this::outdatedReason);
+        return new WriteClaim(WriteClaim.Kind.FENCE, status.recoveryUid(), lease, this::checkStatus);
     }
 
-    private Optional<String> outdatedReason() {
-        return isStatusUnchanged() ? Optional.empty() : Optional.of("its status has changed");
+    private Verdict checkStatus() {
+        return Verdict.refusedIf(!isStatusUnchanged(), "its status has changed");
     }
 
     private boolean isRepairStillValid() {
-        return lease.rejectionReason().isEmpty() && isStatusUnchanged();
+        return lease.allows() && isStatusUnchanged();
     }
 
     private boolean isStatusUnchanged() {

@@ -215,13 +215,13 @@ class ReplicationCommandsIT {
     private static void assertSwitchesReadOnly(ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         boolean hasSuperReadOnly = !distribution.isMariaDb();
-        replica.setReadOnly(false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        replica.makeWritable(Duration.ofSeconds(7));
         assertThat(replica.readStatus().isReadOnly()).isFalse();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
-        replica.setReadOnly(true, /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
+        replica.setReadOnly(/* withSuperReadOnly= */ false, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isReadOnly()).isTrue();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
-        replica.setReadOnly(true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        replica.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(replica.readStatus().isSuperReadOnly()).isEqualTo(hasSuperReadOnly);
     }
 

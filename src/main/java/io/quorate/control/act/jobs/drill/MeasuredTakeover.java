@@ -113,7 +113,7 @@ final class MeasuredTakeover {
 
     /** False without the leader's lease, and once a failover has promoted a third server. */
     private boolean mayWrite() {
-        return context.guard().rejectionReason().isEmpty()
+        return context.guard().allows()
                 && currentPrimary()
                         .filter(primary -> !primary.equals(from) && !primary.equals(to))
                         .isEmpty();

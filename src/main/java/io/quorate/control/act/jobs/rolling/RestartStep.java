@@ -148,7 +148,7 @@ final class RestartStep {
     /** The hook runs on its own thread, because the server can come back writable long before the hook ends. */
     private void runHook(String hookSet, Request request, Deadline deadline) throws StepFailed {
         context.checkNotInterrupted();
-        Optional<String> obstacle = servers.guardOf(key).rejectionReason();
+        Optional<String> obstacle = servers.guardOf(key).check().objection();
         if (obstacle.isPresent()) {
             context.record(obstacle.get(), RestartProgress.HOOK_ENDED);
             throw new StepFailed(obstacle.get());

@@ -65,7 +65,7 @@ final class Servers implements AutoCloseable {
                         ClaimPriority.JOB,
                         cluster().topology(),
                         List.of(server))
-                .and(() -> context.checkPrimary().objection());
+                .and(context::checkPrimary);
     }
 
     /** Runs the steps on one server, and returns the outcome of the last one that ran. */

@@ -4,6 +4,7 @@ import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.InstantSource;
@@ -33,17 +34,17 @@ public final class ClaimGuard implements StepGuard {
 
     /** For work that yields only to a recovery. */
     public static StepGuard unlessRecovering(ReplicatedLog log, InstanceKey server) {
-        return () -> Claims.recoveryOn(log.state(), server).map(recovery -> "a recovery is running");
+        return () -> Verdict.refusedIf(Claims.recoveryOn(log.state(), server).isPresent(), "a recovery is running");
     }
 
     @Override
-    public Optional<String> rejectionReason() {
-        return obstacle.get().map(Claim::describe);
+    public Verdict check() {
+        return obstacle.get().map(claim -> Verdict.refused(claim.describe())).orElseGet(Verdict::allowed);
     }
 
     /** Setting a server read-only is a fence. A server that restarts writable is most dangerous during a recovery. */
     @Override
-    public Optional<String> reasonNotToSetReadOnly() {
-        return Optional.empty();
+    public Verdict maySetReadOnly() {
+        return Verdict.allowed();
     }
 }

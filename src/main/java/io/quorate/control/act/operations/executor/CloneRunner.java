@@ -121,7 +121,7 @@ final class CloneRunner {
                             .withReason(
                                     reason -> "the clone has ended, but the server was not set read-only: " + reason));
                     try (fence) {
-                        fence.setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
+                        fence.setReadOnly(/* withSuperReadOnly= */ true, READ_ONLY_TIMEOUT);
                     }
                     requireDone(cloneStatus.orElseThrow(() -> new StepFailure(startFailure)));
                     return;

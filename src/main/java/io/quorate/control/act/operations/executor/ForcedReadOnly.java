@@ -87,7 +87,7 @@ public final class ForcedReadOnly {
                 new ForcedReadOnly(secondConnection, releases, tasks, tasks.deadline(limit.dividedBy(2)));
         tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);
         try {
-            connection.setReadOnly(true, superReadOnly, limit);
+            connection.setReadOnly(superReadOnly, limit);
             forcedReadOnly.statementEnded.complete(true);
         } finally {
             forcedReadOnly.statementEnded.complete(false);

@@ -2,6 +2,7 @@ package io.quorate.control.act.operations.executor;
 
 import io.quorate.consensus.log.Leadership;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.model.Verdict;
 import java.util.Optional;
 
 /**
@@ -19,31 +20,23 @@ public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> nodeNa
 
     /** For work that reads the server and the state again before each change, and so may outlast an epoch. */
     public static StepGuard inAnyEpoch(ReplicatedLog log) {
-        return () -> acquire(log).rejectionReason();
+        return () -> acquire(log).check();
     }
 
     @Override
-    public Optional<String> rejectionReason() {
+    public Verdict check() {
         Leadership leadership = log.leadership();
         if (leadership.isLeader() && leadership.epoch() == epoch) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         if (isAwaitingConfirmation(leadership)) {
-            return Optional.of("a majority has not confirmed this node's leadership");
+            // This happens after a pause, such as a long garbage collection.
+            return Verdict.unknown("a majority has not confirmed this node's leadership");
         }
-        return Optional.of(leadership
+        return Verdict.refused(leadership
                 .leader()
                 .map(leader -> "leadership has changed, " + leader + " is now the leader")
                 .orElse("this node is not the leader"));
-    }
-
-    /**
-     * Whether this node is waiting for a majority to confirm that it is still the leader. That happens after a pause,
-     * such as a long garbage collection.
-     */
-    @Override
-    public boolean isRejectionTemporary() {
-        return isAwaitingConfirmation(log.leadership());
     }
 
     private boolean isAwaitingConfirmation(Leadership leadership) {

@@ -139,7 +139,7 @@ final class ServerStepsRun {
     }
 
     private Optional<String> rejectionReason() {
-        return context.guard().awaitDecision(tasks);
+        return context.guard().awaitDecision(tasks).objection();
     }
 
     private StepOutcome call(Step step, ServerWriter connection) {
@@ -158,7 +158,8 @@ final class ServerStepsRun {
                     ? new StepOutcome.RejectedByGuard(failure.reason())
                     : new StepOutcome.Failed(failure.reason(), /* isEffectUnknown= */ false);
         } catch (ServerException e) {
-            Optional<String> rejection = e.isNotAdmitted() ? context.guard().rejectionReason() : Optional.empty();
+            Optional<String> rejection =
+                    e.isNotAdmitted() ? context.guard().check().objection() : Optional.empty();
             if (rejection.isPresent()) {
                 return new StepOutcome.RejectedByGuard(rejection.get());
             }
@@ -211,7 +212,7 @@ final class ServerStepsRun {
                     && connection.isSettled()
                     && !StepEffects.wouldNowDiscardRelayLogs(step, connection)
                     && !isAbandoned
-                    && context.guard().rejectionReason().isEmpty();
+                    && context.guard().allows();
         } catch (ServerException unreachable) {
             return false;
         }

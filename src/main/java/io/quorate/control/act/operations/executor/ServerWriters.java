@@ -52,7 +52,7 @@ public final class ServerWriters implements AutoCloseable {
     }
 
     Optional<String> leaseLoss() {
-        return claim.lease().rejectionReason();
+        return claim.lease().check().objection();
     }
 
     /** How many calls to the server have ended because a request or its reply was lost. */

@@ -348,12 +348,7 @@ final class StepCalls {
 
     private void setReadOnly(Step.SetReadOnly step) throws ServerException, StepFailure {
         if (!step.readOnly()) {
-            StepFailure.require(verdict(context.gate()
-                    .open(
-                            connection,
-                            step.timeout(),
-                            context,
-                            () -> askGuardAgain().objection())));
+            StepFailure.require(context.gate().open(connection, step.timeout(), context, this::askGuardAgain));
         } else if (step.isForced()) {
             ForcedReadOnly.set(
                     connection,
@@ -363,7 +358,7 @@ final class StepCalls {
                     context.writers().releasedCommits(),
                     tasks);
         } else {
-            connection.setReadOnly(/* readOnly= */ true, step.superReadOnly(), step.timeout());
+            connection.setReadOnly(step.superReadOnly(), step.timeout());
         }
     }
 
@@ -389,7 +384,7 @@ final class StepCalls {
 
     /** For a step that has had to wait before its change. */
     private Verdict askGuardAgain() {
-        Verdict verdict = verdict(context.guard().awaitDecision(tasks));
+        Verdict verdict = context.guard().awaitDecision(tasks);
         wasRejectedByGuard = !verdict.isAllowed();
         return verdict;
     }
@@ -398,17 +393,13 @@ final class StepCalls {
     private Verdict mayFenceAfterClone() {
         Verdict verdict = askGuardAgain().isAllowed()
                 ? Verdict.allowed()
-                : verdict(context.guard().reasonNotToSetReadOnly());
+                : context.guard().maySetReadOnly();
         wasRejectedByGuard = !verdict.isAllowed();
         return verdict;
     }
 
     private Verdict mayWait() {
-        return verdict(context.guard().reasonToStopWaiting());
-    }
-
-    private static Verdict verdict(Optional<String> rejection) {
-        return rejection.map(Verdict::refused).orElseGet(Verdict::allowed);
+        return context.guard().mayWait();
     }
 
     private static ReplicationThreads threads(Step.Threads threads) {

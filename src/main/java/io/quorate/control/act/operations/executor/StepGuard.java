@@ -3,8 +3,8 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.model.Verdict;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Decides whether a step that changes a server may run. It is checked before each such step, from any thread, and must
@@ -14,7 +14,7 @@ import java.util.Optional;
 public interface StepGuard extends WriteClaim.Check {
 
     /** A guard that allows every step. */
-    StepGuard ALLOW_ALL = Optional::empty;
+    StepGuard ALLOW_ALL = Verdict::allowed;
 
     /**
      * How long a step waits for a majority to confirm this node's leadership. The value must be longer than the time
@@ -23,28 +23,14 @@ public interface StepGuard extends WriteClaim.Check {
      */
     Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Why the step must not run; empty if it may. */
-    @Override
-    Optional<String> rejectionReason();
-
-    /**
-     * Whether the current rejection may be temporary, so that the caller should wait briefly and check again.
-     */
-    default boolean isRejectionTemporary() {
-        return false;
+    /** Whether a step may go on waiting for a replica to catch up. Otherwise the step fails with the reason. */
+    default Verdict mayWait() {
+        return Verdict.allowed();
     }
 
-    /**
-     * Returns why a step should stop waiting for a replica to catch up; empty if the wait may continue. The step fails
-     * with the returned reason.
-     */
-    default Optional<String> reasonToStopWaiting() {
-        return Optional.empty();
-    }
-
-    /** Why a step that has begun may not even set its server read-only; empty if it may. */
-    default Optional<String> reasonNotToSetReadOnly() {
-        return rejectionReason();
+    /** Whether a step that has begun may at least set its server read-only. */
+    default Verdict maySetReadOnly() {
+        return check();
     }
 
     /** Returns a guard that allows a step only if both guards allow it. */
@@ -52,39 +38,35 @@ public interface StepGuard extends WriteClaim.Check {
         StepGuard first = this;
         return new StepGuard() {
             @Override
-            public Optional<String> rejectionReason() {
-                return first.rejectionReason().or(other::rejectionReason);
+            public Verdict check() {
+                Verdict ofFirst = first.check();
+                if (ofFirst.isRefused()) {
+                    return ofFirst;
+                }
+                Verdict ofOther = other.check();
+                return ofFirst.isAllowed() || ofOther.isRefused() ? ofOther : ofFirst;
             }
 
             @Override
-            public boolean isRejectionTemporary() {
-                return allowsNowOrMayAllowLater(first) && allowsNowOrMayAllowLater(other);
+            public Verdict mayWait() {
+                return first.mayWait().and(other::mayWait);
             }
 
             @Override
-            public Optional<String> reasonToStopWaiting() {
-                return first.reasonToStopWaiting().or(other::reasonToStopWaiting);
-            }
-
-            @Override
-            public Optional<String> reasonNotToSetReadOnly() {
-                return first.reasonNotToSetReadOnly().or(other::reasonNotToSetReadOnly);
-            }
-
-            private static boolean allowsNowOrMayAllowLater(StepGuard guard) {
-                return guard.isRejectionTemporary() || guard.rejectionReason().isEmpty();
+            public Verdict maySetReadOnly() {
+                return first.maySetReadOnly().and(other::maySetReadOnly);
             }
         };
     }
 
-    /** As {@link #rejectionReason}, but waits for a temporary rejection to end, because a half-finished plan is worse than a late plan. */
-    default Optional<String> awaitDecision(Tasks tasks) {
+    /** As {@link #check}, but waits while the verdict is unknown, because a half-finished plan is worse than a late plan. */
+    default Verdict awaitDecision(Tasks tasks) {
         Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
-        Optional<String> reason = rejectionReason();
-        while (reason.isPresent() && isRejectionTemporary() && !deadline.isExpired()) {
+        Verdict verdict = check();
+        while (verdict instanceof Verdict.Unknown && !deadline.isExpired()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
-            reason = rejectionReason();
+            verdict = check();
         }
-        return reason;
+        return verdict;
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,38 +97,36 @@ public final class WriteGate {
     }
 
     /**
-     * Returns why the server was not made writable.
+     * Makes the server writable if the result allows that.
      *
      * @param guard asked again after the readings, which can take seconds
      */
-    Optional<String> open(
-            ServerWriter server, Duration timeout, ServerStepsRun.Context context, Supplier<Optional<String>> guard)
+    Verdict open(ServerWriter server, Duration timeout, ServerStepsRun.Context context, Supplier<Verdict> guard)
             throws ServerException {
         for (int reading = 0; reading < MAX_READINGS; reading++) {
-            Optional<String> objection = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
+            Verdict readings = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
             Deadline validity = context.tasks().deadline(MAX_READING_AGE);
-            Optional<String> rejection = objection.or(guard);
-            if (rejection.isPresent()) {
-                return rejection;
+            Verdict verdict = readings.and(guard);
+            if (!verdict.isAllowed()) {
+                return verdict;
             }
             if (isOrderedByOperator || !validity.isExpired()) {
                 server.history().continueSequenceNumbers();
-                server.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false, timeout);
-                return Optional.empty();
+                server.makeWritable(timeout);
+                return verdict;
             }
         }
         return remember(new Unknown(server.key(), "this node was held up after each reading"));
     }
 
-    /** Returns the objection, if the decision is one. */
-    private Optional<String> remember(Decision decision) {
+    private Verdict remember(Decision decision) {
         lastDecision = Optional.of(decision);
-        if (decision instanceof Refused refused) {
-            return Optional.of(refused.server() + " " + refused.cause().text);
-        }
-        return decision instanceof Unknown unknown
-                ? Optional.of("cannot check " + unknown.server() + ": " + unknown.reason())
-                : Optional.empty();
+        return switch (decision) {
+            case Allowed _ -> Verdict.allowed();
+            case Refused(Cause cause, InstanceKey server) -> Verdict.refused(server + " " + cause.text);
+            case Unknown(InstanceKey server, String reason) ->
+                Verdict.unknown("cannot check " + server + ": " + reason);
+        };
     }
 
     private Decision decide(ServerGateway server, ServerStepsRun.Context context) {

@@ -96,15 +96,16 @@ final class CopyTracker {
         }
         return new StepGuard() {
             @Override
-            public Optional<String> rejectionReason() {
+            public Verdict check() {
                 return current.filter(copy -> copy.phase() == Phase.ATTACHING && isSourceLeftBehind())
-                        .map(copy -> source() + " has been replaced during the " + copy.noun() + "; " + server()
-                                + " is attached to the new primary in the background");
+                        .map(copy -> Verdict.refused(source() + " has been replaced during the " + copy.noun() + "; "
+                                + server() + " is attached to the new primary in the background"))
+                        .orElseGet(Verdict::allowed);
             }
 
             @Override
-            public Optional<String> reasonNotToSetReadOnly() {
-                return Optional.empty();
+            public Verdict maySetReadOnly() {
+                return Verdict.allowed();
             }
         };
     }
@@ -150,7 +151,7 @@ final class CopyTracker {
     /** Blocks until the record is committed. Returns why it is not, in which case no data may be deleted. */
     Optional<Refusal> begin(PendingCopy copy, RejoinRun run) {
         mayHaveChangedData = stored().isPresent();
-        if (ownership.rejectionReason().map(Outcome::refused).orElseGet(() -> await(put(copy)))
+        if (ownership.check().objection().map(Outcome::refused).orElseGet(() -> await(put(copy)))
                 instanceof Outcome.Refused(String reason)) {
             return Optional.of(
                     Refusal.of(RefusalCode.NOT_LEADER, "the " + copy.noun() + " cannot be recorded: " + reason));
@@ -257,7 +258,7 @@ final class CopyTracker {
 
     /** An operator may have removed the tag to give the copy up. */
     private boolean mayWrite(PendingCopy copy) {
-        return ownership.rejectionReason().isEmpty()
+        return ownership.allows()
                 && stored().filter(stored -> stored.request().equals(copy.request()))
                         .isPresent();
     }

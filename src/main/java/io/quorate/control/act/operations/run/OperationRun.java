@@ -33,6 +33,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.Duration;
@@ -73,7 +74,7 @@ final class OperationRun {
     private volatile boolean hasEnded;
     private volatile boolean hasErased;
     private volatile Optional<ChannelSetup> ownChannel = Optional.empty();
-    private volatile StepGuard precedence = () -> Optional.of("the operation is still being planned");
+    private volatile StepGuard precedence = () -> Verdict.refused("the operation is still being planned");
 
     /**
      * The state shared by all operations of one node.
@@ -94,10 +95,7 @@ final class OperationRun {
                 services.gateways(),
                 services.tasks(),
                 new WriteClaim(
-                        WriteClaim.Kind.OPERATION,
-                        operation.name(),
-                        leaderAndShutdownGuard,
-                        () -> precedence.rejectionReason()));
+                        WriteClaim.Kind.OPERATION, operation.name(), leaderAndShutdownGuard, () -> precedence.check()));
         this.connections = writers.readers();
         this.deduplicator =
                 new RequestDeduplicator(new RequestRegistry(services.log(), tasks, services.node()), request, tasks);
@@ -118,7 +116,7 @@ final class OperationRun {
     }
 
     private void renewLocks() {
-        if (!hasEnded && shared.shutdownGuard().rejectionReason().isEmpty()) {
+        if (!hasEnded && shared.shutdownGuard().allows()) {
             tasks.schedule(ServerLocks.RENEWAL_INTERVAL, this::renewLocks);
             locks.renew();
         }
@@ -126,7 +124,7 @@ final class OperationRun {
 
     private OperationReport attempt() {
         try {
-            Optional<String> notLeaderReason = leaderAndShutdownGuard.rejectionReason();
+            Optional<String> notLeaderReason = leaderAndShutdownGuard.check().objection();
             if (notLeaderReason.isPresent()) {
                 return refused(Refusal.of(RefusalCode.NOT_LEADER, notLeaderReason.get()));
             }

@@ -6,6 +6,7 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +37,7 @@ public final class Operations implements AutoCloseable {
     public Operations(OperationServices services) {
         this.services = services;
         this.shared = new OperationRun.SharedState(
-                new Previews(),
-                new OperationProgress(),
-                () -> isClosed ? Optional.of(SHUTTING_DOWN) : Optional.empty());
+                new Previews(), new OperationProgress(), () -> Verdict.refusedIf(isClosed, SHUTTING_DOWN));
     }
 
     /** Starts the operation. The stage completes normally when it has ended, whatever the result. */

@@ -11,6 +11,7 @@ import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -103,7 +104,7 @@ final class ServerLocks implements StepGuard {
                         "nothing else was done, and any lock expires within " + LEASE.toSeconds() + " s");
     }
 
-    /** Extends the lease without waiting. If that fails, {@link #rejectionReason} reports the expiry. */
+    /** Extends the lease without waiting. If that fails, {@link #check} reports the expiry. */
     void renew() {
         if (!heldLockIds.isEmpty()) {
             Instant now = tasks.instant();
@@ -122,15 +123,15 @@ final class ServerLocks implements StepGuard {
     }
 
     @Override
-    public Optional<String> rejectionReason() {
+    public Verdict check() {
         Instant now = tasks.instant();
         Map<InstanceKey, Maintenance> maintenances = log.state().metadata().maintenances();
         for (Map.Entry<InstanceKey, Long> lock : heldLockIds.entrySet()) {
             Maintenance currentLock = maintenances.get(lock.getKey());
             if (currentLock == null || currentLock.id() != lock.getValue() || !currentLock.isActiveAt(now)) {
-                return Optional.of("the lock on " + lock.getKey() + " was released or has expired");
+                return Verdict.refused("the lock on " + lock.getKey() + " was released or has expired");
             }
         }
-        return Optional.empty();
+        return Verdict.allowed();
     }
 }

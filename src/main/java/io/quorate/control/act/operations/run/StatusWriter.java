@@ -80,7 +80,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     private CompletionStage<Outcome> commit(Supplier<Change> change, LeaderLease lease, int remainingAttempts) {
         return log.propose(change.get()).exceptionallyCompose(failure -> {
-            if (remainingAttempts == 1 || (lease.rejectionReason().isPresent() && !lease.isRejectionTemporary())) {
+            if (remainingAttempts == 1 || lease.check().isRefused()) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Void> delay = new CompletableFuture<>();

@@ -8,6 +8,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.ClaimPriority;
 import io.quorate.model.health.SemiSyncVerdict;
 import io.quorate.model.intent.ServerIntent;
@@ -34,8 +35,8 @@ public final class ConvergenceRule {
                                 .isPresent()))
                 .filter(repair -> isWorthReading(facts)
                         && !isLeftToOperator(facts, repair.entry())
-                        && reasonToWait(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
-                                .isEmpty())
+                        && mayChange(repair, facts.state(), facts.activity().isBeingMoved(key), facts.now())
+                                .isAllowed())
                 .<ServerRepair>map(repair -> repair)
                 .or(() -> addMissingEntry(facts));
     }
@@ -114,11 +115,11 @@ public final class ConvergenceRule {
     }
 
     /**
-     * Why the server must not be changed now. Checked again before each step.
+     * Whether the server may be changed now. Checked again before each step.
      *
      * @param isBeingMoved whether a recovery is still running steps on the server
      */
-    public static Optional<String> reasonToWait(
+    public static Verdict mayChange(
             ServerRepair.Converge repair, ReplicatedState state, boolean isBeingMoved, Instant now) {
         InstanceKey key = repair.key();
         ServerIntent entry = repair.entry();
@@ -127,7 +128,7 @@ public final class ConvergenceRule {
                 .filter(current -> current.recoveryUid().equals(entry.recoveryUid())
                         && current.wantedSource().equals(entry.wantedSource()))
                 .isEmpty()) {
-            return Optional.of("its intent has changed");
+            return Verdict.refused("its intent has changed");
         }
         // The target of a takeover passes its account on to the old primary.
         Stream<InstanceKey> changed = Stream.concat(
@@ -136,7 +137,7 @@ public final class ConvergenceRule {
         if (!state.fleet().known().contains(key)
                 || changed.anyMatch(server ->
                         Claims.onServer(state, server, now).anyMatch(claim -> claim.priority() != ClaimPriority.JOB))) {
-            return Optional.of("it is in maintenance, being copied or no longer monitored");
+            return Verdict.refused("it is in maintenance, being copied or no longer monitored");
         }
         boolean isInRecovery = state.recoveries()
                         .recovery(entry.recoveryUid())
@@ -144,6 +145,6 @@ public final class ConvergenceRule {
                         .isPresent()
                 || Stream.concat(Stream.of(key), entry.knownSources().stream())
                         .anyMatch(server -> Claims.recoveryOn(state, server).isPresent());
-        return isInRecovery || isBeingMoved ? Optional.of("a recovery is running") : Optional.empty();
+        return Verdict.refusedIf(isInRecovery || isBeingMoved, "a recovery is running");
     }
 }

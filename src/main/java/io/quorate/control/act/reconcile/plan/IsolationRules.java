@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class IsolationRules {
 
-    public enum Verdict {
+    public enum Decision {
         /** The server or its cluster has changed since the fence, so only an operator may make it writable. */
         OBSOLETE,
         /** No member in another data center answers yet. */
@@ -75,14 +75,15 @@ public final class IsolationRules {
     }
 
     /** @param otherServers fresh probes of the {@link #otherServers} that answer */
-    public static Verdict verdict(ServerRepair.EndIsolationFence repair, Instance server, List<Instance> otherServers) {
+    public static Decision decision(
+            ServerRepair.EndIsolationFence repair, Instance server, List<Instance> otherServers) {
         Topology cluster = repair.cluster();
         boolean isCoPrimary =
                 cluster.member(repair.primary()).filter(Member::isCoPrimary).isPresent();
         if (!repair.fence().isStillValidFor(server)
                 || (server.isReplica() && !isCoPrimary)
                 || otherServers.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
-            return Verdict.OBSOLETE;
+            return Decision.OBSOLETE;
         }
         // A copy, a lost replica and a former primary get their source only once the primary is writable.
         boolean hasRemoteReplica = otherServers.stream()
@@ -90,7 +91,7 @@ public final class IsolationRules {
                         && !other.location()
                                 .dataCenter()
                                 .equals(server.location().dataCenter()));
-        return hasRemoteReplica ? Verdict.MAKE_WRITABLE : Verdict.WAIT;
+        return hasRemoteReplica ? Decision.MAKE_WRITABLE : Decision.WAIT;
     }
 
     private static boolean isOtherWritablePrimary(Instance other, Instance primary) {

@@ -57,7 +57,7 @@ public final class BlockingClients {
         recordOnce("the failover waits for a client of " + replica + ": "
                 + wait.map(LockWait::describeHolders).orElse(blockage.describe())
                 + (permission.isAllowed() ? "" : "; end that session with KILL"));
-        if (permission.isAllowed() && permission.guard().rejectionReason().isEmpty()) {
+        if (permission.isAllowed() && permission.guard().allows()) {
             disconnect(replica, permission);
         }
     }
@@ -77,7 +77,7 @@ public final class BlockingClients {
     private void disconnect(InstanceKey replica, Permission permission) {
         try (ServerWriter server = gateways.forChanges(replica, permission.claim(), CALL_TIMEOUT)) {
             server.admit();
-            if (permission.guard().rejectionReason().isEmpty()) {
+            if (permission.guard().allows()) {
                 recordOnce(replica + ": disconnected "
                         + Plurals.of(server.clients().disconnect(), "client"));
             }

@@ -16,6 +16,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.operations.run.StatusWriter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -174,9 +175,8 @@ public final class FenceExecutor {
     BooleanSupplier recoveryAttempt(RecoveryServices services, Plan plan, StepGuard lease, Consumer<String> timeline) {
         InstanceKey server = serverOf(plan);
         boolean hadStatus = hasUnresolvedStatus(services, server);
-        StepGuard isWanted = () -> hadStatus && !hasUnresolvedStatus(services, server)
-                ? Optional.of(server + " is no longer fenced")
-                : Optional.empty();
+        StepGuard isWanted = () ->
+                Verdict.refusedIf(hadStatus && !hasUnresolvedStatus(services, server), server + " is no longer fenced");
         WriteClaim claim = new WriteClaim(WriteClaim.Kind.FENCE, "fence", lease, isWanted);
         Instant deadline = services.tasks().instant().plus(RETRY_PERIOD);
         return () -> {

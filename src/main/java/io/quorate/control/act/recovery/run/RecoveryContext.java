@@ -30,6 +30,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
 import io.quorate.model.ServerStatus;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -130,7 +131,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** Whether the recovery was cancelled, or this node has certainly lost its leadership. */
     public boolean mustStop() {
-        return guard.rejectionReason().isPresent() && !guard.isRejectionTemporary();
+        return guard.check().isRefused();
     }
 
     /**
@@ -310,8 +311,7 @@ public final class RecoveryContext implements AutoCloseable {
     public PlanReport runWithListener(Plan plan, Consumer<StepReport> listener) {
         noteChanges(plan);
         activeBackgroundRuns.incrementAndGet();
-        StepGuard closedGuard =
-                () -> isClosed || hasResult() ? Optional.of("the recovery has ended") : Optional.empty();
+        StepGuard closedGuard = () -> Verdict.refusedIf(isClosed || hasResult(), "the recovery has ended");
         try {
             return executor.run(plan, guard.and(closedGuard), step -> {
                 if (!isClosed) {
@@ -380,13 +380,13 @@ public final class RecoveryContext implements AutoCloseable {
     /** A takeover may finish the steps that it has begun and undo them, but waits for no replica any longer. */
     private final class PreemptionGuard implements StepGuard {
         @Override
-        public Optional<String> rejectionReason() {
-            return request.isTakeover() ? Optional.empty() : preemption();
+        public Verdict check() {
+            return request.isTakeover() ? Verdict.allowed() : mayWait();
         }
 
         @Override
-        public Optional<String> reasonToStopWaiting() {
-            return preemption();
+        public Verdict mayWait() {
+            return preemption().map(Verdict::refused).orElseGet(Verdict::allowed);
         }
     }
 

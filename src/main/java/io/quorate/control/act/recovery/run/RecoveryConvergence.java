@@ -106,7 +106,9 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
                 waiting,
                 givenUp,
                 report.guardRejection()
-                        .or(() -> waiting.isEmpty() ? Optional.empty() : guard.awaitDecision(context.tasks())));
+                        .or(() -> waiting.isEmpty()
+                                ? Optional.empty()
+                                : guard.awaitDecision(context.tasks()).objection()));
     }
 
     private NextAction converge(ConvergenceLoop loop, InstanceKey key, ClusterIntent intent) {
@@ -114,7 +116,7 @@ public record RecoveryConvergence(RecoveryContext context, StepGuard guard, Pred
             return new Wait("it is unreachable");
         }
         // A node without its lease cannot end stale sessions, so every server would have to wait.
-        Optional<String> rejection = guard.awaitDecision(context.tasks());
+        Optional<String> rejection = guard.awaitDecision(context.tasks()).objection();
         AtomicBoolean isStartedByHand = new AtomicBoolean();
         try {
             return rejection.isPresent()

@@ -76,7 +76,7 @@ final class DriverGroups implements DriverRoutes {
     }
 
     private boolean retireIfObsolete(Entry entry) {
-        boolean isDeposed = entry.lease.rejectionReason().isPresent() && !entry.lease.isRejectionTemporary();
+        boolean isDeposed = entry.lease.check().isRefused();
         if (!isDeposed && !entry.expiry.isExpired() && !context.isStopped().getAsBoolean()) {
             return false;
         }
@@ -88,7 +88,7 @@ final class DriverGroups implements DriverRoutes {
     /** Empty unless this node is the leader and knows the cluster. */
     private synchronized Optional<DriverGroup> groupOf(String alias) {
         LeaderLease lease = LeaderLease.acquire(context.services().log());
-        if (lease.rejectionReason().isPresent() || context.isStopped().getAsBoolean()) {
+        if (!lease.allows() || context.isStopped().getAsBoolean()) {
             return Optional.empty();
         }
         Entry entry = entries.computeIfPresent(alias, (key, found) -> retireIfObsolete(found) ? null : found);

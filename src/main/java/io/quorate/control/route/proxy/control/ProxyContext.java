@@ -30,8 +30,9 @@ record ProxyContext(
     /** Allows changes only while the lease lasts and the node is not shutting down. */
     Proxy.Guard guard(LeaderLease lease) {
         return () -> {
-            Optional<String> reason =
-                    isStopped.getAsBoolean() ? Optional.of("this node is shutting down") : lease.rejectionReason();
+            Optional<String> reason = isStopped.getAsBoolean()
+                    ? Optional.of("this node is shutting down")
+                    : lease.check().objection();
             if (reason.isPresent()) {
                 throw new ProxyException("nothing was sent: " + reason.get());
             }

@@ -77,7 +77,7 @@ final class RouteCheck {
         try {
             ProxyState state = proxy.read();
             Optional<RouteRules> rules = findCluster(state).map(context::rulesFor);
-            if (lease.rejectionReason().isEmpty()) {
+            if (lease.allows()) {
                 state = correct(proxy, state, rules, context.guard(lease));
             } else {
                 inheritedHold = null;
@@ -90,7 +90,7 @@ final class RouteCheck {
             reporter.reportState(state, rules.flatMap(RouteRules::primaryMember), unreached);
             return state;
         } catch (ProxyException e) {
-            if (lease.nodeName().isEmpty() || lease.rejectionReason().isEmpty()) {
+            if (lease.nodeName().isEmpty() || lease.allows()) {
                 reporter.reportFailure(
                         String.valueOf(e.getMessage()),
                         managed.cluster()

@@ -15,12 +15,12 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -102,7 +102,9 @@ class PlanExecutorTest {
                                         FailurePolicy.MARK_LOST,
                                         new Step.StopReplication(DB3, "", Step.Threads.BOTH),
                                         Step.StartReplication.withShortNetTimeout(DB3, "")))),
-                        () -> staysLeader || progressLines.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
+                        () -> staysLeader || progressLines.isEmpty()
+                                ? Verdict.allowed()
+                                : Verdict.refused("not the leader"),
                         step -> {});
 
         assertThat(progressLines).containsExactly(expectedStoreCalls.split(" "));
@@ -162,7 +164,7 @@ class PlanExecutorTest {
     void checksTheGuardBeforeEachChangeAndStopsAtTheFirstRejection() {
         AtomicInteger guardCalls = new AtomicInteger();
         StepGuard guardThatRejectsFromThirdCall =
-                () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("n2 is now the leader");
+                () -> guardCalls.incrementAndGet() < 3 ? Verdict.allowed() : Verdict.refused("n2 is now the leader");
         PlanReport report = run(failoverPlan(), guardThatRejectsFromThirdCall);
         assertThat(report.guardRejection()).contains("n2 is now the leader");
         assertThat(report.ranToCompletion()).isFalse();
@@ -175,19 +177,9 @@ class PlanExecutorTest {
     @Test
     void waitsWhileTheGuardsRejectionIsTemporary() {
         AtomicInteger guardCalls = new AtomicInteger();
-        StepGuard temporarilyRejectingGuard = new StepGuard() {
-            @Override
-            public Optional<String> rejectionReason() {
-                return guardCalls.incrementAndGet() % 3 == 0
-                        ? Optional.empty()
-                        : Optional.of("a majority has not confirmed the leader yet");
-            }
-
-            @Override
-            public boolean isRejectionTemporary() {
-                return true;
-            }
-        };
+        StepGuard temporarilyRejectingGuard = () -> guardCalls.incrementAndGet() % 3 == 0
+                ? Verdict.allowed()
+                : Verdict.unknown("a majority has not confirmed the leader yet");
         PlanReport report = run(failoverPlan(), temporarilyRejectingGuard.and(StepGuard.ALLOW_ALL));
         assertThat(report.guardRejection()).isEmpty();
         assertThat(report.ranToCompletion()).isTrue();
@@ -197,7 +189,7 @@ class PlanExecutorTest {
     void theGuardDoesNotStopReads() {
         PlanReport report = run(
                 Plan.of(Stage.of("Read", ServerSteps.of(DB2, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB2)))),
-                () -> Optional.of("all changes are rejected"));
+                () -> Verdict.refused("all changes are rejected"));
         assertThat(report.statuses()).containsKey(DB2);
     }
 

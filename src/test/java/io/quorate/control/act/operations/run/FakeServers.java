@@ -293,10 +293,15 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public void setReadOnly(boolean readOnly, boolean useSuperReadOnly, Duration lockWaitTimeout)
-                throws ServerException {
-            server.beginCall("setReadOnly " + readOnly);
-            server.setReadOnly(readOnly);
+        public void setReadOnly(boolean useSuperReadOnly, Duration lockWaitTimeout) throws ServerException {
+            server.beginCall("setReadOnly true");
+            server.setReadOnly(true);
+        }
+
+        @Override
+        public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+            server.beginCall("setReadOnly false");
+            server.setReadOnly(false);
         }
 
         @Override

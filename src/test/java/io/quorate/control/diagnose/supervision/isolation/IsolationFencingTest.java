@@ -168,7 +168,7 @@ class IsolationFencingTest {
     void thePrimaryStaysReadOnlyIfReleasingTheFenceIsUnsafe(String cause) throws Exception {
         if (cause.equals("already read-only")) {
             servers.forChanges(PRIMARY, TestClaims.CLAIM)
-                    .setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
+                    .setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
         }
         isolatePrimary();
         switch (cause) {
@@ -186,7 +186,8 @@ class IsolationFencingTest {
 
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
-        servers.forChanges(PRIMARY, TestClaims.CLAIM).setReadOnly(/* readOnly= */ true, /* withSuperReadOnly= */ true);
+        servers.forChanges(PRIMARY, TestClaims.CLAIM)
+                .setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
         new UncommittedFences<>(fencesFile(), text -> TestTags.parse(IsolationFence.class, text), TagText::format)
                 .put(PRIMARY, new IsolationFence("older.000001:4", false));
 
@@ -233,7 +234,7 @@ class IsolationFencingTest {
         ServerWriter replica = servers.forChanges(Topologies.key("db2"), TestClaims.CLAIM);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
-        replica.setReadOnly(/* readOnly= */ false, /* withSuperReadOnly= */ false);
+        replica.makeWritable(Duration.ofSeconds(30));
     }
 
     private IsolationGuard isolatePrimary() {

@@ -80,7 +80,7 @@ public final class PostHooks {
                         + services.node() + ", so some may run twice");
         RecoveryServices.Hooks hooks = services.hooks().forHookSet(policy.hookSet());
         for (HookPoint point : hookPointsFor(recovery.kind(), result)) {
-            if (lease.awaitDecision(services.tasks()).isPresent()) {
+            if (lease.awaitDecision(services.tasks()).objection().isPresent()) {
                 return false;
             }
             hooks.run(

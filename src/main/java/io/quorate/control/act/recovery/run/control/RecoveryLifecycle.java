@@ -126,7 +126,8 @@ final class RecoveryLifecycle {
         Optional<NotAttempted> refusal;
         try {
             refusal = lease.and(shutdownGuard)
-                    .rejectionReason()
+                    .check()
+                    .objection()
                     .map(reason -> notAttempted(reason, RefusalCode.NOT_LEADER));
             if (refusal.isEmpty() && !request.isTakeover()) {
                 request.kind()
@@ -170,7 +171,7 @@ final class RecoveryLifecycle {
                     .map(result -> new Procedure.ProcedureResult(result, Optional.empty()))
                     .orElseGet(procedure::run);
         } catch (RuntimeException e) {
-            if (shutdownGuard.rejectionReason().isPresent()) {
+            if (!shutdownGuard.allows()) {
                 throw e;
             }
             LOG.error("Recovery {} failed unexpectedly", request.uid(), e);
@@ -233,7 +234,7 @@ final class RecoveryLifecycle {
     private boolean isCancelledWhileStillLeader() {
         return !request.isTakeover()
                 && context.preemption().isPresent()
-                && lease.and(shutdownGuard).rejectionReason().isEmpty();
+                && lease.and(shutdownGuard).allows();
     }
 
     private List<HookPoint> postHooks(RecoveryRecord.Result result) {

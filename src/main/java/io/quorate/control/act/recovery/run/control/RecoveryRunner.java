@@ -12,6 +12,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import io.quorate.model.claims.ClaimPriority;
 import java.time.Instant;
@@ -117,7 +118,11 @@ public final class RecoveryRunner {
     }
 
     private RecoveryLifecycle admit(RecoveryRequest request, Function<RecoveryContext, Procedure> procedure) {
-        RecoveryLifecycle recovery = new RecoveryLifecycle(request, services, procedure, () -> stopReason);
+        RecoveryLifecycle recovery = new RecoveryLifecycle(
+                request,
+                services,
+                procedure,
+                () -> stopReason.map(Verdict::refused).orElseGet(Verdict::allowed));
         completionsByUid.put(request.uid(), new CompletableFuture<>());
         runningByUid.put(request.uid(), recovery);
         return recovery;

@@ -15,6 +15,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,11 +88,11 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     private void schedule() {
         if (!isClosed && alternativeMeasurement.isEmpty()) {
-            context.tasks().schedule(INTERVAL, this::check);
+            context.tasks().schedule(INTERVAL, this::poll);
         }
     }
 
-    private void check() {
+    private void poll() {
         if (isClosed) {
             return;
         }
@@ -289,14 +290,14 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     /** Keeps the later stages of an abandoned catch-up from repointing the candidate. */
     @Override
-    public Optional<String> rejectionReason() {
-        return reasonToStopWaiting();
+    public Verdict check() {
+        return mayWait();
     }
 
     @Override
-    public Optional<String> reasonToStopWaiting() {
-        return alternativeMeasurement.map(
-                measurement -> "the catch-up makes no progress, and another candidate is tried");
+    public Verdict mayWait() {
+        return Verdict.refusedIf(
+                alternativeMeasurement.isPresent(), "the catch-up makes no progress, and another candidate is tried");
     }
 
     @Override

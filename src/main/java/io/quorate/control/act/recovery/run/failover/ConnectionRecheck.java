@@ -105,7 +105,7 @@ final class ConnectionRecheck {
      */
     private Optional<InstanceKey> forceReconnects(List<Replica> replicas) throws FailoverAborted {
         for (Replica replica : replicas) {
-            if (context.lease().rejectionReason().isPresent()) {
+            if (!context.lease().allows()) {
                 return Optional.empty();
             }
             context.record(
@@ -123,7 +123,7 @@ final class ConnectionRecheck {
 
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */
     private boolean reconnect(ServerWriter server, Replica replica) throws ServerException {
-        BooleanSupplier hasLease = () -> context.lease().rejectionReason().isEmpty();
+        BooleanSupplier hasLease = () -> context.lease().allows();
         return new LoweredTimeouts(context.services().log(), context.tasks())
                 .runWithSavedTimeout(
                         server,

@@ -23,6 +23,7 @@ import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.ServerIdentity;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -182,7 +183,7 @@ final class FailedPrimary {
     /** Checks for the primary's return in the background, during a wait that can take minutes. The caller closes it. */
     ReturnPoll pollForReturn() {
         ReturnPoll poll = new ReturnPoll();
-        tasks.schedule(POLL_INTERVAL, poll::check);
+        tasks.schedule(POLL_INTERVAL, poll::pollOnce);
         return poll;
     }
 
@@ -199,7 +200,7 @@ final class FailedPrimary {
         private volatile Optional<String> evidence = Optional.empty();
         private volatile boolean isClosed;
 
-        private void check() {
+        private void pollOnce() {
             if (isClosed) {
                 return;
             }
@@ -209,7 +210,7 @@ final class FailedPrimary {
                 LOG.warn("Failed to check whether {} is back; retrying", key, e);
             }
             if (evidence.isEmpty()) {
-                tasks.schedule(POLL_INTERVAL, this::check);
+                tasks.schedule(POLL_INTERVAL, this::pollOnce);
             }
         }
 
@@ -219,13 +220,13 @@ final class FailedPrimary {
         }
 
         @Override
-        public Optional<String> rejectionReason() {
-            return Optional.empty();
+        public Verdict check() {
+            return Verdict.allowed();
         }
 
         @Override
-        public Optional<String> reasonToStopWaiting() {
-            return evidence;
+        public Verdict mayWait() {
+            return evidence.map(Verdict::refused).orElseGet(Verdict::allowed);
         }
 
         @Override

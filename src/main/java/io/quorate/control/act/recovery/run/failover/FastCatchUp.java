@@ -182,7 +182,7 @@ record FastCatchUp(RecoveryContext context, FailoverState state, ChosenCandidate
 
     /** @param record empty to remove the entry */
     private void commit(Optional<RelaxedSyncing> record) throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(context.guard().rejectionReason());
+        FailoverAborted.throwIfInterrupted(context.guard().check().objection());
         RecoveryRecords records = context.records();
         FailoverAborted.throwIfInterrupted(context.tasks()
                 .await(record.map(entry -> records.put(key(), entry))

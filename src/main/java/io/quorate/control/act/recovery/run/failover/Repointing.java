@@ -141,7 +141,7 @@ final class Repointing {
         tasks.await(retriesStored);
         if (!pendingRetries.isEmpty()) {
             // A deposed leader cannot store the retries, so the next leader must resume the recovery.
-            interruption = interruption.or(context.lease()::rejectionReason);
+            interruption = interruption.or(() -> context.lease().check().objection());
         }
         enableEvents();
         return new ProcedureResult(commits.withProblems(result(binlogEnd), tasks.await(commitProblems)), interruption);

@@ -102,7 +102,7 @@ public final class SemiSyncExecutor {
         this.owner = owner;
         this.source = source;
         this.topology = topology;
-        this.writers = services.writers(owner.kind(), owner.name(), owner.lease(), () -> stepGuard.rejectionReason());
+        this.writers = services.writers(owner.kind(), owner.name(), owner.lease(), () -> stepGuard.check());
     }
 
     /** Whether the known probes call for a step. Contacts no server. */
@@ -162,7 +162,8 @@ public final class SemiSyncExecutor {
 
     /** A rejection is final, because probes are skipped after it. */
     private boolean isAllowed() {
-        interruption = interruption.or(() -> owner.guard().awaitDecision(services.tasks()));
+        interruption = interruption.or(
+                () -> owner.guard().awaitDecision(services.tasks()).objection());
         return interruption.isEmpty();
     }
 
@@ -239,7 +240,7 @@ public final class SemiSyncExecutor {
     private boolean execute(List<Step> steps, Consumer<String> onFailure) {
         InstanceKey server = steps.getFirst().key();
         changedServers.add(server);
-        stepGuard = owner.guard().and(() -> owner.mayChange().apply(server).objection());
+        stepGuard = owner.guard().and(() -> owner.mayChange().apply(server));
         PlanReport report = new PlanExecutor(writers, services.tasks())
                 .run(
                         Plan.of(Stage.of(
@@ -255,8 +256,7 @@ public final class SemiSyncExecutor {
     /** A forced reconnect is finished by the next leader if this node fails while the I/O thread is stopped. */
     private void reconnect(InstanceKey replica, ReplicationChannel channel) throws ServerException {
         CompletableFuture<ForcedReconnect> result = new CompletableFuture<>();
-        if (stepGuard.rejectionReason().isPresent()
-                || !services.activity().reconnector().start(replica, channel, result::complete)) {
+        if (!stepGuard.allows() || !services.activity().reconnector().start(replica, channel, result::complete)) {
             return;
         }
         owner.timeline().accept(replica + ": restart the I/O thread");

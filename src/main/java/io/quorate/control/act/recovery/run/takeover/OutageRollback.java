@@ -14,6 +14,7 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -66,8 +67,8 @@ final class OutageRollback {
                         outageStart,
                         kind == TakeoverAborted.Kind.TARGET_STATEMENT_PENDING ? List.of(plan.target()) : List.of());
         PausedWrites.Result result =
-                new PausedWrites(context).restore(plan.restoreWrites(), required, this::reasonToStop, RETRY_TIMEOUT);
-        addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
+                new PausedWrites(context).restore(plan.restoreWrites(), required, this::mayContinue, RETRY_TIMEOUT);
+        addErrors(context.run(plan.restoreTarget(), this::mayContinue));
         String state = result.description()
                 + (result.isRestored() ? " after " + outageDeadline.elapsed().toMillis() + " ms" : "");
         context.record(state);
@@ -98,11 +99,14 @@ final class OutageRollback {
                 .max(Comparator.naturalOrder());
     }
 
-    private Optional<String> reasonToStop() {
+    private Verdict mayContinue() {
         Duration timeLimit = outageDeadline.limit().plus(GRACE_WITHOUT_LEASE);
         return context.lease()
-                .rejectionReason()
-                .filter(leaseLossReason -> outageDeadline.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
+                .check()
+                .objection()
+                .filter(_ -> outageDeadline.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged())
+                .map(Verdict::refused)
+                .orElseGet(Verdict::allowed);
     }
 
     /** Whether the target is still a read-only replica of the primary, and the primary does not replicate. */

@@ -31,6 +31,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
@@ -289,7 +290,7 @@ final class PlannedTakeover implements Procedure {
         proxies.expect(plan.target());
         List<String> failures = proxies.holdAndDrain(context);
         if (!failures.isEmpty()) {
-            abortIfInterrupted(context.lease().rejectionReason());
+            abortIfInterrupted(context.lease().check().objection());
             throw new TakeoverAborted("writes were not stopped: " + String.join("; ", failures));
         }
     }
@@ -353,8 +354,8 @@ final class PlannedTakeover implements Procedure {
                     plan.target() + " applied all transactions, but exceeded the write outage limit of "
                             + outage.limit().toMillis() + " ms");
         }
-        StepGuard deadlineGuard = () ->
-                outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
+        StepGuard deadlineGuard =
+                () -> Verdict.refusedIf(outage.isExpired(), "the time limit for stopping writes has expired");
         PlanReport report = context.run(
                 plan.makeTargetWritable(),
                 context.lease().and(deadlineGuard),
@@ -402,7 +403,7 @@ final class PlannedTakeover implements Procedure {
      * have rolled the takeover back. Setting the target read-only again is a fence, and needs no lease.
      */
     private void revokeIfRolledBackMeanwhile() throws TakeoverAborted {
-        if (context.lease().rejectionReason().isPresent() && targetChecks.isReplicaOfWritablePrimary()) {
+        if (!context.lease().allows() && targetChecks.isReplicaOfWritablePrimary()) {
             Step fence =
                     new Step.SetReadOnly(plan.target(), /* readOnly= */ true, /* superReadOnly= */ true, QUERY_TIMEOUT);
             context.run(

@@ -150,7 +150,7 @@ public final class ResumedTakeover implements Procedure {
 
     /** Whether this node holds its lease and is not shutting down. */
     static boolean mayContinue(RecoveryContext context) {
-        return context.lease().rejectionReason().isEmpty() && !context.mustStop();
+        return context.lease().allows() && !context.mustStop();
     }
 
     private InstanceKey target() {

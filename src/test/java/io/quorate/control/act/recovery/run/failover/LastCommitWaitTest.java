@@ -10,6 +10,7 @@ import io.quorate.control.act.recovery.run.Incident;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.model.Topologies;
+import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -49,8 +50,8 @@ class LastCommitWaitTest {
 
     private PrimaryFailure awaitLastCommit() {
         RecoveryRequest request = incident.forcedRequest(Optional.empty());
-        try (RecoveryContext context =
-                new RecoveryContext(request, incident.services(), LeaderLease.acquire(incident.log), Optional::empty)) {
+        try (RecoveryContext context = new RecoveryContext(
+                request, incident.services(), LeaderLease.acquire(incident.log), Verdict::allowed)) {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
                     .await(
                             new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()),

@@ -112,7 +112,7 @@ class RecoveryPreemptionTest {
             try (ServerWriter db2 = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
                 db2.stopReplication("", ReplicationThreads.BOTH);
                 db2.resetReplication("");
-                db2.setReadOnly(false, false);
+                db2.makeWritable(Duration.ofSeconds(30));
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }

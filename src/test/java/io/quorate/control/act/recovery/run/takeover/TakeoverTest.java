@@ -339,7 +339,7 @@ class TakeoverTest {
     void aTakeoverFailsIfThePrimaryBecomesReadOnlyDuringAHook() {
         fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> {
             try (ServerWriter connection = fixture.servers.forChanges(key("db1"), TestClaims.CLAIM)) {
-                connection.setReadOnly(true, false);
+                connection.setReadOnly(/* withSuperReadOnly= */ false, Duration.ofSeconds(30));
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
@@ -568,7 +568,7 @@ class TakeoverTest {
 
     private void setPrimaryReadOnly(FakeServer primary) {
         try (ServerWriter connection = fixture.servers.forChanges(key("db1"), TestClaims.CLAIM)) {
-            connection.setReadOnly(true, false);
+            connection.setReadOnly(/* withSuperReadOnly= */ false, Duration.ofSeconds(30));
         } catch (ServerException e) {
             throw new AssertionError(e);
         }
@@ -598,7 +598,7 @@ class TakeoverTest {
         fixture.servers.server("db1").beforeCall("setReadOnly", () -> {
             fixture.log.loseLeadership();
             try (ServerWriter connection = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
-                connection.setReadOnly(false, false);
+                connection.makeWritable(Duration.ofSeconds(30));
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
