@@ -145,8 +145,8 @@ public final class Mutants {
                     50,
                     new Patch(
                             "control/act/reconcile/plan/DurabilityRules",
-                            "|| policy.scope().isObserveOnly()",
-                            "|| topology.downtimeAt(facts.now()).isPresent()")),
+                            "!facts.policy(topology).scope().isObserveOnly()",
+                            "topology.downtimeAt(facts.now()).isEmpty()")),
             new Mutant(
                     "A read-only primary is not reported",
                     Invariant.OUTAGE_REPORTED,
@@ -303,12 +303,14 @@ public final class Mutants {
                                     + " && (condition.isFilter() || condition == Condition.GAP"
                                     + " || condition == Condition.COPY_PENDING))) {"),
                     new Patch(
-                            "control/act/operations/run/CopyDoubts", "tags.get(IncompleteData.TAG)", "(String) null")),
+                            "control/act/operations/run/CopyDoubts",
+                            "recordOf(copy.donor()).get(IncompleteData.class)",
+                            "Optional.empty()")),
             new Mutant(
                     "A server whose commits are blocked is a donor",
                     Invariant.COPY_CAN_FINISH,
                     210,
-                    new Patch(DONOR_RULES, ".or(() -> obstacleToFinishing(donor))", "")));
+                    new Patch(DONOR_RULES, ".and(() -> canFinish(donor))", "")));
 
     private static Mutant withoutGateCheck(String bug, Invariant invariant, long seed, String check) {
         return new Mutant(bug, invariant, seed, new Patch(GATE, ".or(" + check + ")", ""));

@@ -27,6 +27,7 @@ import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -218,7 +219,7 @@ public final class Reconciler {
     }
 
     private SortedSet<InstanceKey> serversWithUnfinishedWork(ReplicatedState state) {
-        SortedSet<InstanceKey> keys = new TreeSet<>();
+        NavigableSet<InstanceKey> keys = new TreeSet<>();
         keys.addAll(state.clusterIntents().unfinishedServers().toList());
         statusesOf(state).all().stream()
                 .filter(ServerStatus::isRepointPending)
