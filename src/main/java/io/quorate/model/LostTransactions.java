@@ -164,14 +164,15 @@ public final class LostTransactions {
 
     /**
      * Returns the transactions that a primary has lost, and that a replica had read from an earlier binary log file than the
-     * primary's first. After a power cut, such a replica shows a connection until {@code replica_net_timeout} expires.
+     * primary's first. After a power cut, such a replica shows a connection until {@code replica_net_timeout} expires. A stopped
+     * one shows no error either.
      */
-    public static Optional<GtidSet> lostBehindDeadConnection(Instance primary, ReplicationChannel channel) {
+    public static Optional<GtidSet> lostByCoordinates(Instance primary, ReplicationChannel channel) {
         return channel.retrievedGtids()
                 // With several domains, a new connection can also begin in an earlier file.
                 .filter(received -> received.fold(
                         mysql -> true, mariaDb -> mariaDb.domainIds().size() == 1))
-                .filter(received -> channel.ioThread().isRunning() && isBeforeStart(channel.readCoordinates(), primary))
+                .filter(received -> isBeforeStart(channel.readCoordinates(), primary))
                 .flatMap(received -> missingAtStart(primary, received));
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.model;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Collections;
 import java.util.Optional;
@@ -21,9 +23,18 @@ public interface RecordEntry {
      * The primary has reused GTIDs. This is stored because it cannot be detected again after another restart.
      *
      * @param gtids those that were reused when this was recorded; empty if they are unknown
+     * @param lostByHolder the lost transactions that each replica held then. The tag's text, and so a backup, leaves them out
      */
-    record ReusedGtids(Optional<GtidSet> gtids) implements RecordEntry {
+    record ReusedGtids(Optional<GtidSet> gtids, SortedMap<InstanceKey, GtidSet> lostByHolder) implements RecordEntry {
         public static final String TAG = "reused-gtids";
+
+        public ReusedGtids {
+            lostByHolder = Collections.unmodifiableSortedMap(new TreeMap<>(lostByHolder));
+        }
+
+        public ReusedGtids(Optional<GtidSet> gtids) {
+            this(gtids, Collections.emptySortedMap());
+        }
     }
 
     /**

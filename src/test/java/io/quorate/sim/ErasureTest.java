@@ -231,6 +231,24 @@ class ErasureTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
+    void aReplicaThatWasStoppedWhileItsPrimaryReusedGtidsIsTaggedOnceItResumes(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
+            start(sim, "db2");
+            sim.faults().stopReplica("db2");
+            int unreceived = sim.server("db1").rows().size() - sim.server("db2").rows().size();
+            sim.faults().kill("db1");
+            sim.faults().restart("db1", /* isWritable= */ true, unreceived + 2);
+            sim.sleep(Duration.ofMinutes(2));
+            assertThat(sim.tags("db1")).containsKey(ReusedGtids.TAG);
+
+            sim.faults().startReplica("db2");
+
+            sim.await("the divergence", () -> sim.tags("db2").containsKey(IncompleteData.TAG));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
     void aSecondRestartDoesNotHideThatTheLostCommitsArePurged(Flavor flavor) {
         run(flavor, (sim, operator) -> {
             start(sim, "db2");
@@ -547,10 +565,10 @@ class ErasureTest {
         });
     }
 
-    /** The missing tag is a known issue. The export is complete all the same. */
-    @Test
-    void expectedFailureNoNodeRemembersWhichReplicaHasDiverged() {
-        run(Flavor.MARIADB, (sim, operator) -> {
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReplicaIsTaggedAsDivergedAlthoughEveryNodeRestartsBeforeItResumes(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
             start(sim, "db2");
             loseLastCommits(sim);
             sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
@@ -558,7 +576,7 @@ class ErasureTest {
             sim.sleep(Duration.ofSeconds(1));
             sim.server("db2").startReplication(ReplicationThreads.BOTH);
             sim.sleep(Duration.ofSeconds(30));
-            assertThat(sim.tags("db2")).doesNotContainKey(IncompleteData.TAG);
+            assertThat(sim.tags("db2")).containsKey(IncompleteData.TAG);
 
             stop(sim, "db2");
             operator.rebuild("db2", "db1", Consent.ERASE);

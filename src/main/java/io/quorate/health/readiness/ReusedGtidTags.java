@@ -78,7 +78,7 @@ final class ReusedGtidTags {
             diagnosis
                     .facts()
                     .reusedGtids()
-                    .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(member.key(), reusedGtids)));
+                    .map(gtids -> new ReusedGtids(Optional.of(gtids), diagnosis.facts().lostByHolder())).ifPresent(entry -> changes.add(RecordChange.put(member, entry)));
         }
     }
 
@@ -150,7 +150,7 @@ final class ReusedGtidTags {
                 && (hasReplicatingReplicas || (server.isReplicating() && !server.isCoPrimary()));
     }
 
-    /** If no replica is, a change of leader has lost the knowledge of which one holds the lost transactions. */
+    /** If no replica is, one of them may still hold the lost transactions without a tag. */
     private static boolean isMarkedOrCopied(Member replica) {
         return replica.record().has(IncompleteData.class)
                 || replica.record()

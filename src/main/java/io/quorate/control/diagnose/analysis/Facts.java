@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.analysis;
 
+import java.util.SortedMap;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitStall;
@@ -305,6 +306,11 @@ public final class Facts {
      */
     public Optional<GtidSet> reusedGtids() {
         return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
+    }
+
+    /** The transactions that this primary has lost, for each replica that holds some. */
+    public SortedMap<InstanceKey, GtidSet> lostByHolder() {
+        return memory.sourceHistory().lostTransactionTracker().lostByHolder(key());
     }
 
     /** Whether the server has just restarted, with every transaction that these replicas of it had received. */

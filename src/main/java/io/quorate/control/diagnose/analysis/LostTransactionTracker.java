@@ -1,5 +1,10 @@
 package io.quorate.control.diagnose.analysis;
 
+import io.quorate.model.RecordEntry.ReusedGtids;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
@@ -63,7 +68,7 @@ record LostTransactionTracker(
             InstanceKey key = replica.key();
             AffectedReplica known = affectedReplicas.getOrDefault(key, belowReadOnlyPrimaries.get(key));
             if (known == null) {
-                known = detectLossBehindDeadConnection(replica, topology).orElse(null);
+                known = detectLossFromCoordinates(replica, topology).or(() -> recordedLoss(replica, topology)).orElse(null);
             }
             Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
             if (receivedTransactions.isPresent() || survivedRestarts.containsKey(key) || !replica.isReplicating()) {
@@ -150,6 +155,16 @@ record LostTransactionTracker(
                 .reduce(GtidSet::union);
     }
 
+    SortedMap<InstanceKey, GtidSet> lostByHolder(InstanceKey primary) {
+        SortedMap<InstanceKey, GtidSet> lost = new TreeMap<>();
+        affectedReplicas.forEach((replica, affected) -> {
+            if (affected.primary().equals(primary)) {
+                lost.put(replica, affected.lostGtids());
+            }
+        });
+        return lost;
+    }
+
     /**
      * What the replica had received when it lost its source. If several probes show the same transactions, the earliest
      * is kept, because that probe is the most likely to predate the source's restart.
@@ -181,7 +196,22 @@ record LostTransactionTracker(
                         snapshot.source(), lostGtids, probedAt.orElseThrow(), Optional.empty(), false));
     }
 
-    private static Optional<AffectedReplica> detectLossBehindDeadConnection(Member replica, Topology topology) {
+    /** What another node has found, or this one before its restart. A copy may have replaced the replica's data since. */
+    private static Optional<AffectedReplica> recordedLoss(Member replica, Topology topology) {
+        if (replica.record().has(PendingCopy.class) || replica.record().has(LastCopy.class)) {
+            return Optional.empty();
+        }
+        return topology.sourceOf(replica.key())
+                .flatMap(source -> source.record()
+                        .get(ReusedGtids.class)
+                        .flatMap(entry -> Optional.ofNullable(entry.lostByHolder().get(replica.key()))
+                                .flatMap(lost -> source.observation()
+                                        .lastChecked()
+                                        .map(probedAt -> new AffectedReplica(
+                                                source.key(), lost, probedAt, entry.gtids(), /* hasDiverged= */ false)))));
+    }
+
+    private static Optional<AffectedReplica> detectLossFromCoordinates(Member replica, Topology topology) {
         Member source = topology.sourceOf(replica.key()).orElse(null);
         Instance primary = source == null ? null : source.instance().orElse(null);
         if (source == null
@@ -193,7 +223,7 @@ record LostTransactionTracker(
         }
         Instant probedAt = source.observation().lastChecked().orElseThrow();
         return replica.channel()
-                .flatMap(channel -> LostTransactions.lostBehindDeadConnection(primary, channel))
+                .flatMap(channel -> LostTransactions.lostByCoordinates(primary, channel))
                 .map(lost ->
                         new AffectedReplica(source.key(), lost, probedAt, Optional.empty(), /* hasDiverged= */ false));
     }
