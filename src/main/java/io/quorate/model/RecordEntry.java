@@ -1,11 +1,11 @@
 package io.quorate.model;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**

@@ -235,7 +235,8 @@ class ErasureTest {
         run(flavor, (sim, operator) -> {
             start(sim, "db2");
             sim.faults().stopReplica("db2");
-            int unreceived = sim.server("db1").rows().size() - sim.server("db2").rows().size();
+            int unreceived =
+                    sim.server("db1").rows().size() - sim.server("db2").rows().size();
             sim.faults().kill("db1");
             sim.faults().restart("db1", /* isWritable= */ true, unreceived + 2);
             sim.sleep(Duration.ofMinutes(2));

@@ -3,15 +3,18 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.config.hooks.HookPoint;
 import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.model.IncompleteData;
-import io.quorate.model.LostCommits;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.sim.server.Flavor;
 import io.quorate.sim.server.SimServer;
 import io.quorate.sim.server.Statement;
 import io.quorate.sim.server.StatementOutcome;
 import io.quorate.sim.server.Write;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The cases that fail because of a known issue in docs/reference/recovery/guarantees.md. Remove each with its fix. */
@@ -62,35 +65,27 @@ class ExpectedFailuresTest {
         });
     }
 
-    @Test
-    void aResetCandidateStillNeedsAPersonIfOnlyItsOwnReplicaHasWhatItLostInARestart() {
-        RoleChangeScript.run(Flavor.MYSQL, script -> {
-            Simulation sim = script.sim();
-            sim.addCluster("db1", "db2", "db3");
-            sim.addReplica("db4", "db2");
-            script.start();
-
-            sim.faults().beforeStatement(RoleChangeScript.on("db2", Statement.Kind.MAKE_WRITABLE), () -> {
-                script.crashLeader();
-                sim.faults().runAfter(Duration.ofMillis(200), () -> script.restart("db2", /* isWritable= */ false, 1));
-            });
-
-            Write write = script.killPrimaryAheadOf("db3");
-            sim.sleep(Duration.ofMinutes(1));
-
-            assertThat(sim.server("db4").hasRowOf(write)).isTrue();
-            assertThat(sim.servers()).noneMatch(server -> server.isUp() && server.isWritable());
-            assertThat(sim.tags("db2")).containsKey(LostCommits.TAG);
-        });
-    }
-
     /** The commit times in the binary logs would show that the replica has the new transactions. */
     @Test
     void aPrimaryThatRestartsIntactDuringItsForcedFailoverStillSeemsToHaveReusedGtids() {
-        assertThat(Scenario.run(Plan.draw(1927013), 2).failure())
-                .get()
-                .asString()
-                .contains("WHOLE: the sound server a1");
+        RoleChangeScript.run(Flavor.MYSQL, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2");
+            sim.server("db2").setConnectRetry(Duration.ofMillis(1));
+            sim.configure(RecoveryKeys.AUTOMATIC_REJOIN, "attach");
+            sim.hooks().set(HookPoint.PRE_FAILOVER, Duration.ofSeconds(8), values -> true);
+            script.start();
+            var _ = sim.forceFailover("db1", Optional.of("db2"));
+            sim.sleep(Duration.ofSeconds(3));
+
+            script.restart("db1", /* isWritable= */ true, 0);
+            script.commit("db1");
+
+            assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
+            sim.sleep(RoleChangeScript.SEVERAL_PROBES);
+            assertThat(sim.tags("db1")).containsKey(ReusedGtids.TAG);
+            assertThat(sim.server("db1").isReplicating()).isFalse();
+        });
     }
 
     /** Semi-sync has kept the commits of both servers waiting, so either server could be opened. */

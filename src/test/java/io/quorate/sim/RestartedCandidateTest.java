@@ -206,4 +206,26 @@ class RestartedCandidateTest {
             assertThat(sim.server("db2").isReadOnly()).isTrue();
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverTakesWhatItsResetCandidateHasLostFromThatCandidatesReplica(Flavor flavor) {
+        RoleChangeScript.run(flavor, script -> {
+            Simulation sim = script.sim();
+            sim.addCluster("db1", "db2", "db3");
+            sim.addReplica("db4", "db2");
+            script.start();
+            sim.setPromotionRule("db4", PromotionRule.MUST_NOT);
+            sim.faults().beforeStatement(RoleChangeScript.on("db2", Kind.MAKE_WRITABLE), () -> {
+                script.crashLeader();
+                sim.faults().runAfter(Duration.ofMillis(200), () -> script.restart("db2", /* isWritable= */ false, 1));
+            });
+
+            Write write = script.killPrimaryAheadOf("db3");
+
+            script.awaitCluster("db3", "db4");
+            assertThat(sim.server("db3").hasRowOf(write)).isTrue();
+            assertThat(sim.server("db2").isReadOnly()).isTrue();
+        });
+    }
 }

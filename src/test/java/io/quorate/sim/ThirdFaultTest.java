@@ -280,7 +280,7 @@ class ThirdFaultTest {
     }
 
     @Test
-    void aCandidateThatHasLostTransactionsIsNotReplacedIfOnlyItsReplicaHasThem() {
+    void aCandidateThatHasLostTransactionsIsReplacedOnlyByAServerThatHasThem() {
         RoleChangeScript.run(Flavor.MYSQL, script -> {
             Simulation sim = script.sim();
             sim.addCluster("db1", "db2", "db3");
@@ -295,8 +295,10 @@ class ThirdFaultTest {
 
             sim.sleep(RoleChangeScript.SEVERAL_PROBES);
             assertThat(sim.server("db4").hasRowOf(write)).isTrue();
-            assertThat(sim.server("db3").hasRowOf(write)).isFalse();
-            assertThat(sim.servers()).noneMatch(server -> server.isWritable());
+            assertThat(sim.servers())
+                    .filteredOn(server -> server.isUp() && server.isWritable())
+                    .singleElement()
+                    .matches(server -> server.hasRowOf(write));
         });
     }
 

@@ -78,7 +78,9 @@ final class ReusedGtidTags {
             diagnosis
                     .facts()
                     .reusedGtids()
-                    .map(gtids -> new ReusedGtids(Optional.of(gtids), diagnosis.facts().lostByHolder())).ifPresent(entry -> changes.add(RecordChange.put(member, entry)));
+                    .map(gtids -> new ReusedGtids(
+                            Optional.of(gtids), diagnosis.facts().lostByHolder()))
+                    .ifPresent(entry -> changes.add(RecordChange.put(member, entry)));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.control.diagnose.analysis;
 
-import java.util.SortedMap;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitStall;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Everything that the diagnosis rules know about one server: its probe results, its role, counts of its direct

@@ -1,10 +1,5 @@
 package io.quorate.control.diagnose.analysis;
 
-import io.quorate.model.RecordEntry.ReusedGtids;
-import io.quorate.model.copy.LastCopy;
-import io.quorate.model.copy.PendingCopy;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
@@ -12,8 +7,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.LostTransactions.ReceivedTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.RecordEntry.ReusedGtids;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
+import io.quorate.model.copy.LastCopy;
+import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -68,7 +68,9 @@ record LostTransactionTracker(
             InstanceKey key = replica.key();
             AffectedReplica known = affectedReplicas.getOrDefault(key, belowReadOnlyPrimaries.get(key));
             if (known == null) {
-                known = detectLossFromCoordinates(replica, topology).or(() -> recordedLoss(replica, topology)).orElse(null);
+                known = detectLossFromCoordinates(replica, topology)
+                        .or(() -> recordedLoss(replica, topology))
+                        .orElse(null);
             }
             Optional<ReceivedTransactions> receivedTransactions = receivedTransactions(replica);
             if (receivedTransactions.isPresent() || survivedRestarts.containsKey(key) || !replica.isReplicating()) {
@@ -204,11 +206,16 @@ record LostTransactionTracker(
         return topology.sourceOf(replica.key())
                 .flatMap(source -> source.record()
                         .get(ReusedGtids.class)
-                        .flatMap(entry -> Optional.ofNullable(entry.lostByHolder().get(replica.key()))
+                        .flatMap(entry -> Optional.ofNullable(
+                                        entry.lostByHolder().get(replica.key()))
                                 .flatMap(lost -> source.observation()
                                         .lastChecked()
                                         .map(probedAt -> new AffectedReplica(
-                                                source.key(), lost, probedAt, entry.gtids(), /* hasDiverged= */ false)))));
+                                                source.key(),
+                                                lost,
+                                                probedAt,
+                                                entry.gtids(),
+                                                /* hasDiverged= */ false)))));
     }
 
     private static Optional<AffectedReplica> detectLossFromCoordinates(Member replica, Topology topology) {

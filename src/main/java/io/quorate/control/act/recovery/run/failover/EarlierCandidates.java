@@ -3,10 +3,12 @@ package io.quorate.control.act.recovery.run.failover;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.recovery.plan.Measurement;
+import io.quorate.control.act.recovery.plan.RecoveryPlan;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.OpeningPlanner;
+import io.quorate.control.act.recovery.plan.failover.PrimaryFailure;
 import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.PausedWrites;
@@ -17,10 +19,12 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.ClusterIntent;
@@ -34,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The first phase of a {@link PrimaryFailover}: keeps, fences or returns the candidates of earlier attempts. */
@@ -107,7 +112,12 @@ final class EarlierCandidates {
                 .map(gtids -> key + " lacks transactions that the interrupted recovery had found: " + gtids.toLine());
         Optional<String> restartLoss =
                 promotion.restartLoss().or(() -> missing.filter(loss -> promotion.hasRestarted()));
-        if ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key)) && !promotion.isNeededForReplicas()) {
+        Optional<PrimaryFailure> withItsReplicas =
+                restartLoss.filter(_ -> promotion.isNeededForReplicas()).flatMap(_ -> withReplicasInPlaceOf(server));
+        withItsReplicas.ifPresent(failure -> state.failure = failure);
+        if (withItsReplicas.isPresent()
+                || ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key))
+                        && !promotion.isNeededForReplicas())) {
             String loss = (restartLoss.isPresent() ? " lost" : " may have lost") + " transactions in a restart";
             state.recordError(key + loss + " during its promotion");
             fence(key, "it" + loss);
@@ -128,6 +138,51 @@ final class EarlierCandidates {
         candidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
         restartLoss.ifPresent(context::record);
         return Optional.of(candidate);
+    }
+
+    /**
+     * The failure with the candidate as a lost replica of the old primary, so that its own replicas take part. Empty unless they
+     * show that it has taken no writes, and a successor can get everything that it has lost.
+     */
+    private Optional<PrimaryFailure> withReplicasInPlaceOf(Instance candidate) {
+        InstanceKey key = candidate.key();
+        InstanceKey failed = state.failure.failed();
+        List<Instance> replicas = probeOthers(key).stream()
+                .filter(other -> other.upstream().equals(Optional.of(key)))
+                .toList();
+        if (context.request().primaryMayBeRunning()
+                || !context.request().kind().equals(Optional.of(RecoveryKind.PRIMARY))
+                || !intent.current().primary().equals(failed)
+                || !holdsOnlyRequired(candidate.gtid().executed())
+                || !replicas.stream()
+                        .allMatch(replica ->
+                                intent.current().server(replica.key()).isEmpty()
+                                        && holdsOnlyRequired(LostTransactions.receivedGtids(replica)))
+                || replicas.stream()
+                        .noneMatch(replica -> intent.earlier()
+                                .required()
+                                .orElseThrow()
+                                .missingOn(replica)
+                                .isEmpty())) {
+            return Optional.empty();
+        }
+        Instance asReplica = candidate.withChannels(List.of(replicas.getFirst()
+                .channel()
+                .orElseThrow()
+                .withSourceAndThreads(failed, ThreadState.STOPPED, ThreadState.STOPPED)));
+        Topology probed = context.probes()
+                .refreshWith(
+                        state.failure.topology(),
+                        Stream.concat(Stream.of(key), replicas.stream().map(Instance::key))
+                                .toList(),
+                        REPLICA_PROBE_TIMEOUT);
+        Observation lost = IndirectReplicas.asLost(
+                probed.member(key).orElseThrow().observation().withInstance(asReplica),
+                context.tasks().instant());
+        PrimaryFailure failure = state.failure.withTopology(IndirectReplicas.replacing(probed, List.of(lost)));
+        return planner.preview(failure) instanceof RecoveryPlan plan && !plan.leavesTransactionsBehind()
+                ? Optional.of(failure)
+                : Optional.empty();
     }
 
     /**

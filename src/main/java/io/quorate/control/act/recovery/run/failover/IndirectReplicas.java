@@ -9,6 +9,7 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
@@ -62,15 +63,11 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
             return false;
         }
         Instant now = context.tasks().instant();
-        ProbeFailure cause =
-                new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "it failed during the failover", /* isPartial= */ false);
-        PrimaryFailure failure = state.failure.withTopology(topology.with(
-                topology.members().stream()
-                        .map(member -> lostSources.contains(member)
-                                ? member.observation().failed(cause, now, now)
-                                : member.observation())
-                        .toList(),
-                key -> topology.member(key).orElseThrow().annotations()));
+        PrimaryFailure failure = state.failure.withTopology(replacing(
+                topology,
+                lostSources.stream()
+                        .map(source -> asLost(source.observation(), now))
+                        .toList()));
         if (!(planner.prepare(failure, state.measurement.failures()) instanceof Freeze freeze)) {
             return false;
         }
@@ -81,6 +78,24 @@ record IndirectReplicas(RecoveryContext context, DeadPrimaryPlanner planner, Fai
         state.proposeMoreStops(freeze);
         FailoverAborted.throwIfInterrupted(context.intent().awaitCommit());
         return true;
+    }
+
+    static Observation asLost(Observation replica, Instant now) {
+        return replica.failed(
+                new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "it failed during the failover", /* isPartial= */ false),
+                now,
+                now);
+    }
+
+    static Topology replacing(Topology topology, List<Observation> observations) {
+        return topology.with(
+                topology.members().stream()
+                        .map(member -> observations.stream()
+                                .filter(observation -> observation.key().equals(member.key()))
+                                .findFirst()
+                                .orElseGet(member::observation))
+                        .toList(),
+                key -> topology.member(key).orElseThrow().annotations());
     }
 
     /** A candidate that an earlier leader has reset has left the topology with its replicas, but the cluster's record has them. */
