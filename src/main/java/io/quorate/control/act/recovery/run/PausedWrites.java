@@ -16,6 +16,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.intent.WritesIntent;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
@@ -151,21 +152,20 @@ public record PausedWrites(RecoveryContext context) {
     }
 
     /**
-     * Why a failover or takeover that has ended may not be resumed now. No claim has protected its servers meanwhile.
+     * Whether a failover or takeover that has ended may be resumed now. No claim has protected its servers meanwhile.
      *
      * @param probe probes at least the given servers
      */
-    public Optional<String> obstacleToResumption(Function<List<InstanceKey>, Topology> probe) {
+    public Verdict mayResume(Function<List<InstanceKey>, Topology> probe) {
         WritesIntent intent = intent().orElse(null);
         if (intent == null) {
-            return Optional.of("the tag " + WritesToRestore.TAG + " has been removed");
+            return Verdict.refused("the tag " + WritesToRestore.TAG + " has been removed");
         }
-        NextAction action = new PrimaryWrites(intent, planContext(probe.apply(intent.servers()))).next();
-        if (action instanceof NextAction.Resume) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                action instanceof NextAction.Wait wait ? wait.reason() : primary() + " can become writable again");
+        return switch (new PrimaryWrites(intent, planContext(probe.apply(intent.servers()))).next()) {
+            case NextAction.Resume _ -> Verdict.allowed();
+            case NextAction.Wait wait -> Verdict.unknown(wait.reason());
+            default -> Verdict.refused(primary() + " can become writable again");
+        };
     }
 
     private PlanContext planContext(Topology servers) {

@@ -25,6 +25,7 @@ import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.ClusterIntent;
@@ -65,17 +66,17 @@ final class EarlierCandidates {
         this.intent = context.intent();
     }
 
-    /** Why this recovery must not complete a failover that has ended. Empty for any other recovery. */
-    Optional<String> obstacleAfterEnd() {
+    /** Whether this recovery may complete a failover that has ended. Any other recovery is allowed. */
+    Verdict mayResume() {
         if (!hasPredecessorEnded()
                 || context.request()
                         .inheritedIntent()
                         .flatMap(RecoveryIntent::successor)
                         .isEmpty()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return new PausedWrites(context)
-                .obstacleToResumption(servers ->
+                .mayResume(servers ->
                         context.probes().refreshWith(state.failure.topology(), servers, REPLICA_PROBE_TIMEOUT));
     }
 

@@ -30,6 +30,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits.Certainty;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,9 +118,8 @@ public final class PrimaryFailover implements Procedure {
 
     private ProcedureResult failOver() throws FailoverAborted {
         EarlierCandidates earlier = new EarlierCandidates(context, planner, state);
-        Optional<String> obstacle = earlier.obstacleAfterEnd();
-        if (obstacle.isPresent()) {
-            return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
+        if (earlier.mayResume() instanceof Verdict.Objection objection) {
+            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Optional.empty());
         }
         ChosenCandidate promoted = earlier.findPromoted().orElse(null);
         if (promoted != null) {

@@ -8,6 +8,7 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,14 +31,14 @@ final class CatchUpTrial {
         this.policy = policy;
     }
 
-    /** Repeats until the target catches up within half the takeover window. Returns the reason if it never does. */
-    Optional<String> run() throws ServerException {
+    /** Repeats until the target catches up within half the takeover window. Refuses if it never does. */
+    Verdict run() throws ServerException {
         Deadline deadline =
                 context.tasks().deadline(policy.operations().thresholds().maintenanceLag());
         Duration catchUpTime;
         do {
             if (deadline.isExpired()) {
-                return Optional.of(plan.target() + " cannot keep up: for "
+                return Verdict.refused(plan.target() + " cannot keep up: for "
                         + deadline.limit().toSeconds() + " s it has failed to catch up with " + plan.primary()
                         + " within " + policy.maxWriteOutage().toMillis() + " ms");
             }
@@ -45,7 +46,7 @@ final class CatchUpTrial {
         } while (catchUpTime.compareTo(policy.maxWriteOutage().dividedBy(2)) > 0);
         context.record(
                 plan.target() + " caught up with " + plan.primary() + " within " + catchUpTime.toMillis() + " ms");
-        return Optional.empty();
+        return Verdict.allowed();
     }
 
     /** How long the target takes to reach the primary's current position. Returns the takeover window on timeout. */

@@ -29,6 +29,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -91,10 +92,10 @@ final class ForcedFailover {
     }
 
     /**
-     * Why the failover could not register. Running recoveries do not count, because it cancels or awaits them, and dry
+     * Whether the failover could register. Running recoveries do not count, because it cancels or awaits them, and dry
      * runs work with {@code ObserveOnly}.
      */
-    Optional<String> gateObjection(RecoveryHistory history, Instant now) {
+    Verdict checkGates(RecoveryHistory history, Instant now) {
         RecoveryGate.GateState state = new RecoveryGate.GateState(
                 history.areRecoveriesDisabled(),
                 List.of(),
@@ -103,7 +104,9 @@ final class ForcedFailover {
         List<Check> checks = RecoveryGate.checks(summary(), rule, topology, state, /* isForced= */ true, now).stream()
                 .filter(check -> !check.equals(RecoveryGate.OBSERVE_ONLY))
                 .toList();
-        return Check.firstFailed(checks).map(Check::describeWithRemedy);
+        return Check.firstFailed(checks)
+                .map(check -> Verdict.refused(check.describeWithRemedy()))
+                .orElseGet(Verdict::allowed);
     }
 
     /** The preview, or a refusal if no replica can be promoted. */

@@ -267,10 +267,10 @@ final class PlannedTakeover implements Procedure {
     }
 
     private void recheckBeforeWriteOutage() throws TakeoverAborted {
-        Optional<String> obstacle = preflight.recheck(context, plan);
+        Verdict verdict = preflight.recheck(context, plan);
         abortIfPreempted();
-        if (obstacle.isPresent()) {
-            throw new TakeoverAborted("writes were not stopped: " + obstacle.get());
+        if (verdict instanceof Verdict.Objection objection) {
+            throw new TakeoverAborted("writes were not stopped: " + objection.reason());
         }
     }
 
@@ -330,11 +330,10 @@ final class PlannedTakeover implements Procedure {
                                 new TakeoverAborted("the binlog coordinates of " + plan.primary() + " are unknown"));
                 abortIfFailed(runner.run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
             }
-            if (executed.isPresent()) {
-                Optional<String> missingTransactions = targetChecks.missingTransactions(executed.get(), QUERY_TIMEOUT);
-                if (missingTransactions.isPresent()) {
-                    throw new TakeoverAborted(missingTransactions.get());
-                }
+            if (executed.isPresent()
+                    && targetChecks.checkComplete(executed.get(), QUERY_TIMEOUT)
+                            instanceof Verdict.Objection objection) {
+                throw new TakeoverAborted(objection.reason());
             }
 
             return new Cutover(executed, plan.isByGtid() ? Optional.empty() : binlogEnd(plan.target()));

@@ -27,6 +27,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict.Objection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -101,11 +102,10 @@ public final class ResumedTakeover implements Procedure {
 
     @Override
     public ProcedureResult run() {
-        Optional<String> obstacle = interruptedRecord.isRunning()
-                ? Optional.empty()
-                : new PausedWrites(context).obstacleToResumption(servers -> preflight.probe(serversToProbe()));
-        if (obstacle.isPresent()) {
-            return new ProcedureResult(failed("nothing was changed: " + obstacle.get()), Optional.empty());
+        if (!interruptedRecord.isRunning()
+                && new PausedWrites(context).mayResume(_ -> preflight.probe(serversToProbe()))
+                        instanceof Objection objection) {
+            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Optional.empty());
         }
         return resumeIfStillLeader(
                 context,

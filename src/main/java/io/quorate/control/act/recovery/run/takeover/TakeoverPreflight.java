@@ -29,6 +29,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.claims.Claim;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,60 +245,56 @@ final class TakeoverPreflight {
                 : connections.to(target).clients().hasReplicationPrivilege(user);
     }
 
-    /** Returns why writes must not be stopped now; empty if they may be. */
-    Optional<String> recheck(RecoveryContext context, TakeoverPlan plan) {
+    /** Whether writes may be stopped now. */
+    Verdict recheck(RecoveryContext context, TakeoverPlan plan) {
         Tasks tasks = services.tasks();
         Duration limit = policy.operations().thresholds().maintenanceLag().plus(QUERY_TIMEOUT);
-        CompletableFuture<Optional<String>> obstacle = tasks.fork(() -> findObstacle(context, plan));
-        if (services.activity().whileAwaiting(plan.primary(), () -> context.waitUnlessPreempted(obstacle, limit))) {
-            return tasks.await(obstacle);
+        CompletableFuture<Verdict> verdict = tasks.fork(() -> checkServers(context, plan));
+        if (services.activity().whileAwaiting(plan.primary(), () -> context.waitUnlessPreempted(verdict, limit))) {
+            return tasks.await(verdict);
         }
         context.connections().to(plan.primary()).close();
         context.connections().to(plan.target()).close();
         connections.to(plan.primary()).close();
-        return Optional.of(
+        return Verdict.unknown(
                 plan.primary() + " or " + plan.target() + " has not answered for " + limit.toSeconds() + " s");
     }
 
-    private Optional<String> findObstacle(RecoveryContext context, TakeoverPlan plan) {
+    private Verdict checkServers(RecoveryContext context, TakeoverPlan plan) {
         try {
-            Optional<String> change = changeSincePlanning(context.connections(), plan);
-            if (change.isPresent()) {
-                return change;
+            Verdict roles = checkRolesUnchanged(context.connections(), plan);
+            if (!roles.isAllowed()) {
+                return roles;
             }
-            Optional<String> lag = new CatchUpTrial(context, plan, policy).run();
-            if (lag.isPresent()) {
+            Verdict lag = new CatchUpTrial(context, plan, policy).run();
+            if (!lag.isAllowed()) {
                 return lag;
             }
             // A restart can lose transactions and settings, and would keep a rollback from restoring writes.
             Duration uptime = context.connections().to(plan.primary()).uptime();
             return uptime.compareTo(plan.pair().oldPrimary().uptime()) < 0
-                    ? Optional.of(plan.primary() + " has restarted meanwhile")
-                    : blockingClient(plan.primary());
+                    ? Verdict.refused(plan.primary() + " has restarted meanwhile")
+                    : checkNoBlockingClient(plan.primary());
         } catch (ServerException | RuntimeException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Verdict.unknown(String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * Describes a change in the roles of the two servers since the plan was made. Slow hooks or another takeover may
-     * have run in between.
-     */
-    private static Optional<String> changeSincePlanning(ServerConnections servers, TakeoverPlan plan)
-            throws ServerException {
+    /** Slow hooks or another takeover may have run since the plan was made. */
+    private static Verdict checkRolesUnchanged(ServerConnections servers, TakeoverPlan plan) throws ServerException {
         boolean isReplica = servers.to(plan.target())
                 .readStatus()
                 .channel(plan.pair().targetChannel().name())
                 .filter(channel -> channel.source().equals(plan.primary()))
                 .isPresent();
         if (!isReplica) {
-            return Optional.of(plan.target() + " does not replicate from " + plan.primary() + " any more");
+            return Verdict.refused(plan.target() + " does not replicate from " + plan.primary() + " any more");
         }
         Instance primaryAtPlanning = plan.pair().oldPrimary();
         ReplicationStatus currentStatus = servers.to(plan.primary()).readStatus();
         if (currentStatus.isReadOnly() != primaryAtPlanning.isReadOnly()) {
-            return Optional.of(plan.primary() + (currentStatus.isReadOnly() ? " became read-only" : " became writable")
-                    + " meanwhile");
+            return Verdict.refused(plan.primary()
+                    + (currentStatus.isReadOnly() ? " became read-only" : " became writable") + " meanwhile");
         }
         List<InstanceKey> plannedSources = primaryAtPlanning.channels().stream()
                 .map(ReplicationChannel::source)
@@ -306,15 +303,17 @@ final class TakeoverPreflight {
                 .map(ReplicationChannel::source)
                 .filter(source -> !plannedSources.contains(source))
                 .findFirst()
-                .map(source -> plan.primary() + " now replicates from " + source);
+                .map(source -> Verdict.refused(plan.primary() + " now replicates from " + source))
+                .orElseGet(Verdict::allowed);
     }
 
-    private Optional<String> blockingClient(InstanceKey primary) throws ServerException {
+    private Verdict checkNoBlockingClient(InstanceKey primary) throws ServerException {
         return busyClients(primary).stream()
                 .filter(this::blocksReadOnly)
                 .findFirst()
-                .map(client -> "connection " + client.connectionId() + " (" + client.account() + ") blocks setting "
-                        + primary + " read-only: " + client.activity());
+                .map(client -> Verdict.refused("connection " + client.connectionId() + " (" + client.account()
+                        + ") blocks setting " + primary + " read-only: " + client.activity()))
+                .orElseGet(Verdict::allowed);
     }
 
     private boolean blocksReadOnly(BusyClient client) {

@@ -23,6 +23,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.WriteOutage;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,10 +186,10 @@ public final class TakeoverService {
         if (!command.isDryRun() && command.planId().isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> objection = failover.gateObjection(
-                services.log().state().recoveries(), services.tasks().instant());
-        if (objection.isPresent()) {
-            return Optional.of(notAttempted(objection.get()));
+        if (failover.checkGates(
+                        services.log().state().recoveries(), services.tasks().instant())
+                instanceof Verdict.Objection objection) {
+            return Optional.of(notAttempted(objection.reason()));
         }
         RecoveryOutcome dryRun = failover.dryRun(services.log().state());
         return dryRun instanceof Previewed previewed

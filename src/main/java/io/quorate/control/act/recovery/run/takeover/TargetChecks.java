@@ -10,6 +10,7 @@ import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.TimedQuery;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
@@ -44,55 +45,60 @@ final class TargetChecks {
     }
 
     /**
-     * Describes the primary's transactions that the target lacks; empty if there are none. The catch-up step can end
+     * Whether the target has all of the primary's transactions. The catch-up step can end
      * too early, so only reading the executed GTIDs again proves that the target has all transactions.
      *
      * @param executed the primary's GTIDs when it became read-only
      * @param limit the time limit for all queries together
      */
-    Optional<String> missingTransactions(GtidSet executed, Duration limit) throws ServerException, TimeoutException {
+    Verdict checkComplete(GtidSet executed, Duration limit) throws ServerException, TimeoutException {
         Deadline deadline = context.tasks().deadline(limit);
-        Optional<String> missing = missingOnTarget(executed, deadline);
-        return missing.isPresent() ? missing : lateWrites(executed, deadline);
+        Verdict ofTarget = checkExecuted(executed, deadline);
+        return ofTarget.isAllowed() ? checkNoLateWrites(executed, deadline) : ofTarget;
     }
 
     /**
-     * Describes the given transactions that the target has not executed. A target that replicates by binlog
+     * A target that replicates by binlog
      * coordinates may have been provisioned without GTIDs, so a missing GTID alone proves nothing. For such a target,
      * only transactions that MariaDB has skipped are reported.
      */
-    private Optional<String> missingOnTarget(GtidSet executed, Deadline deadline)
-            throws ServerException, TimeoutException {
+    private Verdict checkExecuted(GtidSet executed, Deadline deadline) throws ServerException, TimeoutException {
         Optional<GtidSet> applied = readExecuted(plan.target(), deadline);
         verifiedGtids = applied;
         if (applied.isEmpty()) {
-            return Optional.of("the executed GTIDs of " + plan.target() + " are unknown")
-                    .filter(message -> plan.isByGtid());
+            return plan.isByGtid() ? unknownGtidsOf(plan.target()) : Verdict.allowed();
         }
         GtidSet missing =
                 MissingTransactions.of(applied.get(), executed, plan.pair().targetChannel());
-        return Optional.of(
-                        plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing))
-                .filter(set -> !set.isEmpty())
-                .map(set -> plan.target() + " lacks transactions of " + plan.primary() + ": " + set.toLine()
+        GtidSet lacking = plan.isByGtid() ? missing : MissingTransactions.beforeReplicaPosition(applied.get(), missing);
+        return Verdict.refusedIf(
+                !lacking.isEmpty(),
+                plan.target() + " lacks transactions of " + plan.primary() + ": " + lacking.toLine()
                         + "; restore it from a new backup, or choose another target");
     }
 
     /**
-     * Describes writes that the primary accepted after it became read-only. On MariaDB, privileged accounts can write
+     * On MariaDB, privileged accounts can write
      * despite {@code read_only}, and the takeover must not lose their transactions.
      */
-    private Optional<String> lateWrites(GtidSet executed, Deadline deadline) throws ServerException, TimeoutException {
+    private Verdict checkNoLateWrites(GtidSet executed, Deadline deadline) throws ServerException, TimeoutException {
         if (plan.blocksAllWriters()) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         context.tasks().sleep(LATE_WRITE_WAIT);
-        return readExecuted(plan.primary(), deadline)
-                .filter(currentGtids -> !executed.contains(currentGtids))
-                .map(currentGtids ->
-                        plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
-                                + " has since written "
-                                + currentGtids.subtract(executed).toLine());
+        GtidSet current = readExecuted(plan.primary(), deadline).orElse(null);
+        if (current == null) {
+            return unknownGtidsOf(plan.primary());
+        }
+        return executed.contains(current)
+                ? Verdict.allowed()
+                : Verdict.refused(plan.primary()
+                        + " is read-only, but an account exempt from read_only (READ ONLY ADMIN) has since written "
+                        + current.subtract(executed).toLine());
+    }
+
+    private static Verdict unknownGtidsOf(InstanceKey server) {
+        return Verdict.unknown("the executed GTIDs of " + server + " are unknown");
     }
 
     /** A primary that is unreachable has last been seen read-only, and finishing the takeover is the fastest way to replace it. */
