@@ -144,7 +144,7 @@ public final class Mutants {
                     Invariant.DO_NO_HARM,
                     50,
                     new Patch(
-                            "control/act/reconcile/plan/DurabilityRules",
+                            "control/act/reconcile/plan/SemiSyncRules",
                             "!facts.policy(topology).scope().isObserveOnly()",
                             "topology.downtimeAt(facts.now()).isEmpty()")),
             new Mutant(

@@ -8,10 +8,10 @@ import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.control.act.reconcile.plan.ClusterLookup;
-import io.quorate.control.act.reconcile.plan.DurabilityRules;
 import io.quorate.control.act.reconcile.plan.FenceRules;
 import io.quorate.control.act.reconcile.plan.RepairRules;
 import io.quorate.control.act.reconcile.plan.RepairRules.Trigger;
+import io.quorate.control.act.reconcile.plan.SemiSyncRules;
 import io.quorate.control.act.reconcile.plan.ServerFacts;
 import io.quorate.control.act.recovery.run.FenceExecutor.Retry;
 import io.quorate.control.act.recovery.run.RecoveryActivity;
@@ -170,7 +170,7 @@ public final class Reconciler {
     private boolean isUnchangedReplicaOfLargeFleet(Observation previous, Observation latest) {
         ReplicatedState state = log.state();
         return state.fleet().known().size() >= settings.largeFleetSize()
-                && DurabilityRules.isUnchangedReplica(state, previous, latest);
+                && SemiSyncRules.isUnchangedReplica(state, previous, latest);
     }
 
     /** Any node may become the leader, so each must notice at once when the leader has loaded the plugins. */
@@ -294,8 +294,8 @@ public final class Reconciler {
         ReplicatedState state = log.state();
         ServerStatuses currentStatuses = statusesOf(state);
         Instant now = services.tasks().instant();
-        RepairMemory memory = schedule.memory();
-        memory.update(key, state, currentStatuses, Optional.ofNullable(observations.get(key)), now);
+        EarlierObservations earlier = schedule.earlier();
+        earlier.update(key, state, currentStatuses, Optional.ofNullable(observations.get(key)), now);
         return new ServerFacts(
                 key,
                 state,
@@ -305,8 +305,8 @@ public final class Reconciler {
                 services.policies(),
                 settings.failedPrimaryWaitPeriod(),
                 activity,
-                memory.startTimeWhenLastReadOnly(),
-                memory.firstSeenTimes(),
+                earlier.startTimeWhenLastReadOnly(),
+                earlier.firstSeenTimes(),
                 now);
     }
 

@@ -11,7 +11,7 @@ import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.run.OperationReport;
 import io.quorate.control.act.operations.run.OperationRequest;
-import io.quorate.control.act.reconcile.plan.DurabilityRules;
+import io.quorate.control.act.reconcile.plan.SemiSyncRules;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
 import io.quorate.control.act.recovery.plan.semisync.SemiSyncGoal;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;
@@ -169,9 +169,9 @@ final class RepairActions {
                 WriteClaim.Kind.REPAIR,
                 "semi-sync",
                 lease,
-                () -> DurabilityRules.mayContinue(services.log().state(), services.policies(), repair, begunAt)
+                () -> SemiSyncRules.mayContinue(services.log().state(), services.policies(), repair, begunAt)
                         .and(lease::check),
-                server -> DurabilityRules.mayChange(
+                server -> SemiSyncRules.mayChange(
                         services.log().state(),
                         repair.topology(),
                         server,

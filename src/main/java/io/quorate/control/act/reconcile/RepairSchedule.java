@@ -35,6 +35,7 @@ final class RepairSchedule {
 
     private final InstanceKey key;
     private final RepairMemory memory = new RepairMemory();
+    private final EarlierObservations earlier = new EarlierObservations();
     private final Set<Rule> dueRules = EnumSet.noneOf(Rule.class);
     private final Set<Queue> busyQueues = EnumSet.noneOf(Queue.class);
     private final Map<Rule, Instant> nextAttemptByRule = new EnumMap<>(Rule.class);
@@ -46,6 +47,11 @@ final class RepairSchedule {
 
     InstanceKey key() {
         return key;
+    }
+
+    /** Only for the supplier of {@link #claimDueRepairs}. */
+    EarlierObservations earlier() {
+        return earlier;
     }
 
     RepairMemory memory() {
@@ -125,7 +131,7 @@ final class RepairSchedule {
     synchronized void resetAsFollower() {
         dueRules.clear();
         gracePeriodByRule.clear();
-        memory.clearObservations();
+        earlier.clear();
     }
 
     synchronized boolean isIdle() {

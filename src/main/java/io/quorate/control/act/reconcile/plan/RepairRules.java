@@ -115,8 +115,8 @@ public final class RepairRules {
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
             case REPAIR_REPLICATION -> ReplicationRepairRule.nextRepair(facts);
-            case DROP_SEMI_SYNC_RECORD -> DurabilityRules.dropObsoleteRecord(facts);
-            case SEMI_SYNC -> DurabilityRules.nextRepair(facts);
+            case DROP_SEMI_SYNC_RECORD -> SemiSyncRules.dropObsoleteRecord(facts);
+            case SEMI_SYNC -> SemiSyncRules.nextRepair(facts);
         };
     }
 }

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * Decides which {@link SemiSyncGoal} the reconciler may pursue, and when. The probe of any server of a cluster can start
  * the work on a declared durability, so that a failed replica is replaced without waiting for the next probe of the primary.
  */
-public final class DurabilityRules {
+public final class SemiSyncRules {
 
     /** The longest time that a step which {@linkplain #canWait can wait} is put off. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(30);
@@ -48,7 +48,7 @@ public final class DurabilityRules {
     /** A commit that merely waits for a fast replica is gone at the next probe. */
     private static final Duration WAITING_COMMIT_DELAY = Duration.ofMillis(500);
 
-    private DurabilityRules() {}
+    private SemiSyncRules() {}
 
     /** Whether the server is a replica that replicated at both probes, from the same source and with the same semi-sync. */
     public static boolean isUnchangedReplica(ReplicatedState state, Observation previous, Observation latest) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which work on semi-sync is put off, and which never is. */
-class DurabilityRulesTest {
+class SemiSyncRulesTest {
 
     private static final InstanceKey DB1 = key("db1");
 
@@ -81,7 +81,7 @@ class DurabilityRulesTest {
                 Optional.empty(),
                 Map.of(),
                 Topologies.NOW);
-        return DurabilityRules.dropObsoleteRecord(facts).or(() -> DurabilityRules.nextRepair(facts));
+        return SemiSyncRules.dropObsoleteRecord(facts).or(() -> SemiSyncRules.nextRepair(facts));
     }
 
     @ParameterizedTest
@@ -167,8 +167,8 @@ class DurabilityRulesTest {
         Observation acknowledging = replica("ACK");
         Observation other = replica(keywords);
 
-        assertThat(DurabilityRules.isUnchangedReplica(log.state(), acknowledging, other))
-                .isEqualTo(DurabilityRules.isUnchangedReplica(log.state(), other, acknowledging))
+        assertThat(SemiSyncRules.isUnchangedReplica(log.state(), acknowledging, other))
+                .isEqualTo(SemiSyncRules.isUnchangedReplica(log.state(), other, acknowledging))
                 .isEqualTo(isUnchanged);
     }
 
