@@ -10,7 +10,8 @@ import java.util.Set;
  * the rows back. A replication or binlog filter drops rows but keeps the transaction's GTID, on the filtered server and on every
  * server that replicates from it. Skipped transactions are the other cause; see {@link ReplicationGap}.
  *
- * @param missing the transactions of a gap; empty if they are unknown, so that only an operator can remove the entry
+ * @param missing the transactions of a gap, or the reused GTIDs of a divergence; empty if they are unknown. Only a gap with known
+ *     transactions ends without an operator
  * @param note an operator's text
  */
 public record IncompleteData(Cause cause, Optional<GtidSet> missing, String note) implements RecordEntry {

@@ -23,7 +23,7 @@ public interface RecordEntry {
      * The primary has reused GTIDs. This is stored because it cannot be detected again after another restart.
      *
      * @param gtids those that were reused when this was recorded; empty if they are unknown
-     * @param lostByHolder the lost transactions that each replica held then. The tag's text, and so a backup, leaves them out
+     * @param lostByHolder the lost transactions that each replica held then. The tag's text leaves them out
      */
     record ReusedGtids(Optional<GtidSet> gtids, SortedMap<InstanceKey, GtidSet> lostByHolder) implements RecordEntry {
         public static final String TAG = "reused-gtids";

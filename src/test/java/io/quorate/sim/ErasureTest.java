@@ -262,10 +262,11 @@ class ErasureTest {
         });
     }
 
-    /** A known issue: the primary has lost its tag, and the rebuild should be refused all the same. */
-    @Test
-    void expectedFailureASecondRestartHidesThePurgeOnceTheReplicaHasResumed() {
-        run(Flavor.MYSQL, (sim, operator) -> {
+    /** The primary has lost its tag by then. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aSecondRestartDoesNotHideThePurgeOnceTheReplicaHasResumed(Flavor flavor) {
+        run(flavor, (sim, operator) -> {
             start(sim, "db2");
             loseLastCommits(sim);
             sim.await("the diagnosis", () -> sim.tags("db1").containsKey(ReusedGtids.TAG));
@@ -276,7 +277,7 @@ class ErasureTest {
 
             rebuildAfterPurgeAndRestart(sim, operator);
 
-            assertThat(SimCloning.erasures(sim.server("db2"))).isOne();
+            assertThat(SimCloning.erasures(sim.server("db2"))).isZero();
         });
     }
 

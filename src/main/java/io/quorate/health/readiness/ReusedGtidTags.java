@@ -63,7 +63,8 @@ final class ReusedGtidTags {
                                 && !PendingCopy.mayResetBinaryLogOf(member))
                         .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
                         .ifPresent(reusedGtids -> changes.add(putReusedGtidsTag(status.key(), reusedGtids)));
-                divergedReplicas(status.key(), fleet).forEach(replica -> changes.add(putDivergedTag(replica)));
+                Optional<GtidSet> reused = fleet.member(status.key()).flatMap(LostTransactions::recordedReusedGtids);
+                divergedReplicas(status.key(), fleet).forEach(replica -> changes.add(putDivergedTag(replica, reused)));
             }
         }
         return changes;
@@ -72,7 +73,7 @@ final class ReusedGtidTags {
     private static void addChanges(Diagnosis diagnosis, List<RecordChange> changes) {
         Member member = diagnosis.facts().member();
         if (diagnosis.facts().hasDiverged()) {
-            changes.add(putDivergedTag(member));
+            changes.add(putDivergedTag(member, diagnosis.facts().heldLostGtids()));
         }
         if (!member.record().has(ReusedGtids.class)) {
             diagnosis
@@ -124,8 +125,8 @@ final class ReusedGtidTags {
                 .toList();
     }
 
-    private static RecordChange putDivergedTag(Member replica) {
-        return RecordChange.put(replica, IncompleteData.of(IncompleteData.Cause.DIVERGED));
+    private static RecordChange putDivergedTag(Member replica, Optional<GtidSet> reused) {
+        return RecordChange.put(replica, new IncompleteData(IncompleteData.Cause.DIVERGED, reused, ""));
     }
 
     private static Optional<GtidSet> gtidsReusedByFencedServer(

@@ -308,6 +308,11 @@ public final class Facts {
         return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
     }
 
+    /** The transactions that this replica holds, and that its primary has lost. */
+    public Optional<GtidSet> heldLostGtids() {
+        return memory.sourceHistory().lostTransactionTracker().lostGtidsOn(key());
+    }
+
     /** The transactions that this primary has lost, for each replica that holds some. */
     public SortedMap<InstanceKey, GtidSet> lostByHolder() {
         return memory.sourceHistory().lostTransactionTracker().lostByHolder(key());

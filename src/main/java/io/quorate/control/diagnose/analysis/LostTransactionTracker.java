@@ -141,6 +141,10 @@ record LostTransactionTracker(
                         .collect(Collectors.toSet());
     }
 
+    Optional<GtidSet> lostGtidsOn(InstanceKey replica) {
+        return Optional.ofNullable(affectedReplicas.get(replica)).map(AffectedReplica::lostGtids);
+    }
+
     boolean hasDiverged(InstanceKey replica) {
         AffectedReplica affected = affectedReplicas.get(replica);
         return affected != null && affected.hasDiverged();

@@ -10,6 +10,7 @@ import io.quorate.control.act.operations.plan.erase.Erasure;
 import io.quorate.control.act.operations.plan.erase.ErasureFacts;
 import io.quorate.control.act.operations.plan.erase.UniqueTransactions;
 import io.quorate.model.Discard;
+import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LosslessEnd;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,14 +109,19 @@ record UniqueTransactionExport(
                 .orElse(purged);
     }
 
-    /** If so, an earlier restart has caused the reuse. */
+    /** If so, an earlier restart has caused the reuse. A primary loses its entry once the diverged replica has one. */
     private boolean hasReusedGtidsAmong(GtidSet gtidsAtStart, Instance server) {
-        return facts.context()
-                .member(server.key())
-                .flatMap(LostTransactions::recordedReusedGtids)
-                .filter(reused -> reused.getClass() != gtidsAtStart.getClass()
-                        || !reused.subtract(gtidsAtStart).equals(reused))
-                .isPresent();
+        Optional<GtidSet> ofDivergence = facts.context()
+                .member(erasure.server())
+                .flatMap(member -> member.record().get(IncompleteData.class))
+                .filter(entry -> entry.cause() == IncompleteData.Cause.DIVERGED)
+                .flatMap(IncompleteData::missing);
+        return Stream.of(
+                        facts.context().member(server.key()).flatMap(LostTransactions::recordedReusedGtids),
+                        ofDivergence)
+                .flatMap(Optional::stream)
+                .anyMatch(reused -> reused.getClass() != gtidsAtStart.getClass()
+                        || !reused.subtract(gtidsAtStart).equals(reused));
     }
 
     /** Empty if the server has purged the binary log that it began when it last started. */

@@ -37,7 +37,8 @@ final class SyncingRule {
             // filled.
             boolean isMarked = facts.record()
                     .get(IncompleteData.class)
-                    .filter(entry -> entry.missing().isEmpty())
+                    .filter(entry -> entry.cause() != IncompleteData.Cause.GAP
+                            || entry.missing().isEmpty())
                     .isPresent();
             return Optional.of(
                     isMarked
