@@ -48,7 +48,10 @@ public final class Mutants {
                     "A failover does not check that the candidate has all transactions",
                     Invariant.COMPLETE_SUCCESSOR,
                     61,
-                    new Patch(FAILOVER, "if (shortfall.isPresent()) {", "if (false) {")),
+                    new Patch(
+                            FAILOVER,
+                            "instanceof Verdict.Objection shortfall) {",
+                            "instanceof Verdict.Objection shortfall && key == null) {")),
             new Mutant(
                     "A failover ignores that the primary came back",
                     Invariant.HEALTHY_PRIMARY_KEPT,

@@ -10,8 +10,8 @@ import io.quorate.model.Member;
 import io.quorate.model.RecordEntry.WritableBeforeRestart;
 import io.quorate.model.SettingRule;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import java.util.List;
-import java.util.Optional;
 
 /** A {@link WritabilityAdjustment} for a primary that was writable until it restarted, and has kept all its commits. */
 record Reopening(InstanceKey key) implements Adjustment {
@@ -25,24 +25,26 @@ record Reopening(InstanceKey key) implements Adjustment {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReachable(key)
-                .check(primary ->
-                        findObjection(primary, planContext).map(reason -> Refusal.of(RefusalCode.WRONG_STATE, reason)))
+                .check(primary -> checkRestart(primary, planContext)
+                        .objection()
+                        .map(reason -> Refusal.of(RefusalCode.WRONG_STATE, reason)))
                 .plan(primary -> new WritabilityAdjustment(key).plan(planContext));
     }
 
-    private Optional<String> findObjection(Instance primary, PlanContext planContext) {
+    private Verdict checkRestart(Instance primary, PlanContext planContext) {
         Member member = planContext.member(key).orElseThrow();
         if (!member.record().has(WritableBeforeRestart.class)) {
-            return Optional.of(
+            return Verdict.refused(
                     key + " was not set read-only by a restart; RecoverNonWriteableMaster enables its recovery");
         }
         if (SettingRule.syncsEveryCommit(primary.settings())) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return planContext.topology().serversBelow(key).stream()
                 .filter(replica -> !replica.isLastCheckValid())
                 .findFirst()
-                .map(replica -> key + " does not sync every commit, so the unreachable " + replica.key()
-                        + " may hold commits that the restart has lost; bring that replica back, or run set-writeable");
+                .map(replica -> Verdict.unknown(key + " does not sync every commit, so the unreachable " + replica.key()
+                        + " may hold commits that the restart has lost; bring that replica back, or run set-writeable"))
+                .orElseGet(Verdict::allowed);
     }
 }

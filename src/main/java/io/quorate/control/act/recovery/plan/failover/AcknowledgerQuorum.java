@@ -15,6 +15,7 @@ import io.quorate.model.ReplicaStall;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Restarts;
 import io.quorate.model.SemiSync;
+import io.quorate.model.Verdict;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.health.SemiSyncCluster;
 import io.quorate.model.health.SemiSyncVerdict;
@@ -96,7 +97,7 @@ public final class AcknowledgerQuorum {
 
     /** Whether too many members are in doubt, or a primary that was just demoted is missing, whichever replica is promoted. */
     boolean isOutOfReach(Measurement measurement) {
-        return !doubts(key -> doubtFromProbes(key).or(() -> doubtFromMeasurement(key, measurement)))
+        return !doubts(key -> checkProbes(key).and(() -> checkMeasurement(key, measurement)))
                         .isEmpty()
                 || !measurement
                         .positions()
@@ -111,15 +112,15 @@ public final class AcknowledgerQuorum {
      * @param loss the transactions that no reachable replica has received
      */
     List<String> doubts(Measurement measurement, CandidateSet candidateSet, CatchUp catchUp, Optional<Loss> loss) {
-        List<String> doubts = new ArrayList<>(doubts(key -> doubtFromProbes(key)
-                .or(() -> doubtFromMeasurement(key, measurement))
-                .or(() -> isSilenced(key)
-                        ? doubtAboutSilenced(key, candidateSet, catchUp)
-                        : doubtFromPosition(key, candidateSet, catchUp))));
+        List<String> doubts = new ArrayList<>(doubts(key -> checkProbes(key)
+                .and(() -> checkMeasurement(key, measurement))
+                .and(() -> isSilenced(key)
+                        ? checkSilenced(key, candidateSet, catchUp)
+                        : checkPosition(key, candidateSet, catchUp))));
         // The members vouch only for the failed primary's own commits: their move to it discarded their relay logs.
         failure.takeovers().demotedPrimaries().stream()
                 .filter(key -> !measurement.positions().containsKey(key)
-                        || doubtFromPosition(key, candidateSet, catchUp).isPresent())
+                        || !checkPosition(key, candidateSet, catchUp).isAllowed())
                 .sorted()
                 .forEach(
                         key -> doubts.add(
@@ -130,9 +131,9 @@ public final class AcknowledgerQuorum {
         return doubts;
     }
 
-    private List<String> doubts(Function<InstanceKey, Optional<String>> doubtAbout) {
+    private List<String> doubts(Function<InstanceKey, Verdict> check) {
         List<String> doubts = new ArrayList<>();
-        members.forEach(key -> doubtAbout.apply(key).ifPresent(doubt -> doubts.add(key + " " + doubt)));
+        members.forEach(key -> check.apply(key).objection().ifPresent(doubt -> doubts.add(key + " " + doubt)));
         int unknownClients = Math.max(0, primarySemiSync.sourceClients() - members.size());
         if (doubts.size() + unknownClients < count) {
             return List.of();
@@ -144,15 +145,15 @@ public final class AcknowledgerQuorum {
         return List.copyOf(doubts);
     }
 
-    private Optional<String> doubtFromProbes(InstanceKey key) {
+    private Verdict checkProbes(InstanceKey key) {
         Member replica = failure.topology().member(key).orElse(null);
         if (replica == null) {
-            return Optional.of("has left the cluster");
+            return Verdict.unknown("has left the cluster");
         }
         Optional<Instant> stalledSince = ReplicaStall.hiddenSince(replica);
         if (stalledSince.isPresent()) {
             if (!isSilenced(key)) {
-                return Optional.of("has a stalled I/O thread whose connection could not be ended");
+                return Verdict.unknown("has a stalled I/O thread whose connection could not be ended");
             }
             // Whatever the replica has acknowledged was then in the primary's binary log at that probe.
             return failure.failedMember()
@@ -160,24 +161,24 @@ public final class AcknowledgerQuorum {
                             .lastSeen()
                             .filter(stalledSince.get()::isBefore)
                             .isPresent()
-                    ? Optional.empty()
-                    : Optional.of(
+                    ? Verdict.allowed()
+                    : Verdict.unknown(
                             "has a stalled I/O thread that hides its position, and may have received commits after the primary's last probe");
         }
         if (!replica.isLastCheckValid()) {
-            return Optional.of("is unreachable");
+            return Verdict.unknown("is unreachable");
         }
         if (replica.record().has(PendingCopy.class)) {
-            return Optional.of("is being rebuilt");
+            return Verdict.unknown("is being rebuilt");
         }
         // An interrupted failover changes a replica's source only after the replica has applied its relay logs.
         if (!replicatesFromPrimary(replica) && !failure.stoppedByRecovery().contains(key)) {
-            return Optional.of("has another source, and changing the source discards relay logs");
+            return Verdict.unknown("has another source, and changing the source discards relay logs");
         }
         return mayHaveLostRelayLogs(replica)
                         || RestartedReplicas.of(failure).replicaKeys().contains(key)
-                ? Optional.of("may have restarted since the primary's last probe, which can discard relay logs")
-                : Optional.empty();
+                ? Verdict.unknown("may have restarted since the primary's last probe, which can discard relay logs")
+                : Verdict.allowed();
     }
 
     private boolean replicatesFromPrimary(Member replica) {
@@ -192,7 +193,7 @@ public final class AcknowledgerQuorum {
     }
 
     /** The freeze has no final position of such a replica, so its latest probe decides. */
-    private Optional<String> doubtAboutSilenced(InstanceKey key, CandidateSet candidateSet, CatchUp catchUp) {
+    private Verdict checkSilenced(InstanceKey key, CandidateSet candidateSet, CatchUp catchUp) {
         Member replica = failure.topology().member(key).orElseThrow();
         boolean isCovered = replica.isLastCheckValid()
                 ? CandidateSet.of(
@@ -206,8 +207,8 @@ public final class AcknowledgerQuorum {
                 : candidateSet.candidates().stream()
                         .anyMatch(other -> hasReadLastProbedEnd(other) && isCovered(other, catchUp));
         return isCovered
-                ? Optional.empty()
-                : Optional.of("is stalled, and may have received transactions that the successor cannot get");
+                ? Verdict.allowed()
+                : Verdict.unknown("is stalled, and may have received transactions that the successor cannot get");
     }
 
     /**
@@ -227,16 +228,18 @@ public final class AcknowledgerQuorum {
                         || failure.reprobedPositions().isEmpty());
     }
 
-    private Optional<String> doubtFromMeasurement(InstanceKey key, Measurement measurement) {
+    private Verdict checkMeasurement(InstanceKey key, Measurement measurement) {
         if (isSilenced(key)) {
-            return Optional.empty();
+            return Verdict.allowed();
         }
         return measurement.connectingReplicas().contains(key)
-                ? Optional.of("has not stopped its I/O thread")
-                : Optional.ofNullable(measurement.failures().get(key)).map(reason -> "has failed (" + reason + ")");
+                ? Verdict.unknown("has not stopped its I/O thread")
+                : Optional.ofNullable(measurement.failures().get(key))
+                        .map(reason -> Verdict.unknown("has failed (" + reason + ")"))
+                        .orElseGet(Verdict::allowed);
     }
 
-    private Optional<String> doubtFromPosition(InstanceKey key, CandidateSet candidateSet, CatchUp catchUp) {
+    private Verdict checkPosition(InstanceKey key, CandidateSet candidateSet, CatchUp catchUp) {
         boolean isCovered = candidateSet.candidates().stream()
                 .filter(candidate -> candidate.key().equals(key))
                 .findFirst()
@@ -248,8 +251,8 @@ public final class AcknowledgerQuorum {
                         .filter(executed -> reaches(catchUp, new ReplicationProgress.Transactions(executed)))
                         .isPresent());
         return isCovered
-                ? Optional.empty()
-                : Optional.of("may have received transactions that the successor cannot get");
+                ? Verdict.allowed()
+                : Verdict.unknown("may have received transactions that the successor cannot get");
     }
 
     /** Also checks the relay logs that MariaDB is about to discard, which a candidate's progress leaves out. */

@@ -19,6 +19,7 @@ import io.quorate.control.act.recovery.plan.SemiSyncRoles;
 import io.quorate.control.act.recovery.plan.failover.LossJudgement.Positions;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.SemiSyncCluster;
 import java.util.ArrayList;
@@ -279,15 +280,13 @@ public final class DeadPrimaryPlanner {
     }
 
     /**
-     * Why the successor must not be promoted in its current state; empty if it holds everything that the plan expects.
+     * Whether the successor holds everything that the plan expects.
      *
      * @param measurement the positions from which the plan was made
      * @param successor the successor's position, read after the catch-up
      */
-    public Optional<String> describeShortfall(
-            PrimaryFailure failure, Measurement measurement, ReplicaPosition successor) {
-        return CompletenessCheck.describeShortfall(
-                CandidateSet.of(failure, measurement.positions()), successor, policy);
+    public Verdict checkComplete(PrimaryFailure failure, Measurement measurement, ReplicaPosition successor) {
+        return CompletenessCheck.check(CandidateSet.of(failure, measurement.positions()), successor, policy);
     }
 
     /** Detaches lost but reachable replicas from the dead primary, so that they do not follow it when it returns. */

@@ -340,10 +340,9 @@ public final class PrimaryFailover implements Procedure {
         ReplicationStatus status =
                 Objects.requireNonNull(candidate.stepsReport.statuses().get(key));
         ReplicaPosition position = new ReplicaPosition(key, status.channels(), status.executed());
-        Optional<String> shortfall = planner.describeShortfall(state.failure, state.measurement, position);
-        if (shortfall.isPresent()) {
-            candidateSteps.recordNotPromoted(key + ": " + shortfall.get());
-            state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
+        if (planner.checkComplete(state.failure, state.measurement, position) instanceof Verdict.Objection shortfall) {
+            candidateSteps.recordNotPromoted(key + ": " + shortfall.reason());
+            state.measurement = state.measurement.withExcludedCandidate(key, shortfall.reason());
             return false;
         }
         candidate.executedGtids = status.executed();

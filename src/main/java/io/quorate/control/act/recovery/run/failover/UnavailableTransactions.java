@@ -34,7 +34,8 @@ final class UnavailableTransactions {
                 .filter(earlierMeasurement -> earlierMeasurement.positions().containsKey(candidate.key()))
                 .filter(earlierMeasurement ->
                         !droppedReplicas(latestMeasurement).isEmpty())
-                .flatMap(earlierMeasurement -> planner.describeShortfall(failure, earlierMeasurement, candidate))
+                .flatMap(earlierMeasurement -> planner.checkComplete(failure, earlierMeasurement, candidate)
+                        .objection())
                 .map(shortfall -> candidate.key() + " cannot get the transactions of a replica that failed during the"
                         + " failover: " + shortfall);
     }

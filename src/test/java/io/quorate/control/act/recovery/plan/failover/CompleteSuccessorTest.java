@@ -95,7 +95,8 @@ class CompleteSuccessorTest {
         ReplicaPosition positionAfterCatchUp =
                 new ReplicaPosition(key("b"), List.of(), Optional.of(GtidSet.parse(executed)));
 
-        assertThat(planner.describeShortfall(failure, measure(failure), positionAfterCatchUp)
+        assertThat(planner.checkComplete(failure, measure(failure), positionAfterCatchUp)
+                        .objection()
                         .isEmpty())
                 .isEqualTo(isComplete);
     }
