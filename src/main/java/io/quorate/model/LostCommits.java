@@ -1,6 +1,5 @@
 package io.quorate.model;
 
-
 /**
  * Records that a failover has promoted a server without commits that clients may have seen succeed. An entry of that
  * server.

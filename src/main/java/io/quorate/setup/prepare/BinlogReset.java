@@ -27,8 +27,9 @@ record BinlogReset(InstanceKey key, Fleet planned) {
 
     private ErasureGate gate() {
         GtidSet all = planned.server(key).probe().gtid().executed().orElseThrow();
-        return new ErasureGate(
-                new Erasure(new ForgetErrant(key), new BinlogStep.RemoveErrantGtids(key, all)), facts(planned));
+        // Every server has the effects of these transactions, so nothing needs an export.
+        ForgetErrant reset = new ForgetErrant(key, /* isExportOptional= */ true);
+        return new ErasureGate(new Erasure(reset, new BinlogStep.RemoveErrantGtids(key, all)), facts(planned));
     }
 
     private ErasureFacts facts(Fleet fleet) {
