@@ -65,7 +65,8 @@ final class RewindRun extends RejoinRun implements RewindCalls.Journal {
     public void recordUndo() throws StepFailure {
         Commits.require(tracker.recordPhase(Phase.RESETTING), "");
         // The proof names transactions by GTID, so it must not outlive the reset that frees them.
-        if (rules.ownProof().orElse(null) instanceof LosslessEnd proof) {
+        LosslessEnd proof = rules.ownProof().orElse(null);
+        if (proof != null) {
             Change drop = new LosslessEndChange.DropLosslessEnd(operation.server(), proof.recoveryUid());
             Commits.require(tracker.await(services.log().propose(drop)), "");
         }
