@@ -172,8 +172,8 @@ class SimNetworkTest {
         });
         StatementExecution call = new StatementExecution();
 
-        call.complete(() -> gateways.withTimeout(server.key(), SECOND)
-                .setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30)));
+        call.complete(() ->
+                gateways.withTimeout(server.key(), SECOND).setReadOnly(/* withSuper= */ true, Duration.ofSeconds(30)));
 
         assertThat(observedStatements).containsExactly("node SET_READ_ONLY false");
         assertThat(server.isReadOnly())

@@ -118,7 +118,7 @@ final class LivePrimary {
                         .isPresent();
         boolean isReachable = probed.isPresent() || primary.isLastCheckValid();
         if (wasWritable && isReachable) {
-            recordWritesToRestore(failure, startedAt);
+            recordWritesToRestore(startedAt);
         }
         PlanReport report = context.run(readOnlyPlan());
         if (report.guardRejection().isPresent()) {
@@ -131,7 +131,7 @@ final class LivePrimary {
                     .filter(status -> !status.isReadOnly())
                     .map(status -> context.tasks().instant());
             if (wasWritable && !isReachable) {
-                recordWritesToRestore(failure, startedAt);
+                recordWritesToRestore(startedAt);
             }
 
         } else if (cannotCommit) {
@@ -188,7 +188,7 @@ final class LivePrimary {
                         + " could not be set read-only and may still accept writes: " + steps.describeState()));
     }
 
-    private void recordWritesToRestore(PrimaryFailure failure, Instant since) throws FailoverAborted {
+    private void recordWritesToRestore(Instant since) throws FailoverAborted {
         FailoverAborted.throwIfInterrupted(new PausedWrites(context).commit(since, /* needsSemiSync= */ false));
     }
 
