@@ -3,6 +3,7 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.FleetView;
 import io.quorate.demo.sandbox.ChannelSpec;
@@ -11,6 +12,7 @@ import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -111,6 +113,7 @@ class FencingIT {
                         .until(() -> fixture.steps(previousRecovery).stream()
                                 .anyMatch(step -> step.startsWith(originalPrimary.key() + ": disconnect")));
                 fixture.operator().command("refresh/" + path(originalPrimary));
+                awaitThat("the reconciler has finished its own fence").until(() -> isFenced(fixture, originalPrimary));
                 if (observedChanges == ObservedChanges.ONLY_ORIGINAL_PRIMARY_AS_REPLICA) {
                     originalPrimary.replication().replicateFrom(replica2, ChannelSpec.standard());
                     fixture.operator().command("refresh/" + path(originalPrimary));
@@ -171,8 +174,18 @@ class FencingIT {
             replica.execute("SET GLOBAL read_only = 1");
             replica.replication().stop();
         }
-        primary.execute("SET GLOBAL read_only = 0");
         replicas.forEach(replica -> replica.replication().replicateFrom(primary, ChannelSpec.standard()));
+        // Last, because a fenced server that has just started is set read-only unless its successor replicates from it.
+        primary.execute("SET GLOBAL read_only = 0");
+    }
+
+    private static boolean isFenced(FailoverFixture fixture, SandboxServer server) {
+        ReplicatedState state = fixture.node().readModel().view().state();
+        return state.recoveries()
+                .serverStatuses()
+                .of(server.key())
+                .filter(status -> status.state() == ServerStatus.State.FENCED)
+                .isPresent();
     }
 
     private static void awaitPrimary(FailoverFixture fixture, SandboxServer primary) {
