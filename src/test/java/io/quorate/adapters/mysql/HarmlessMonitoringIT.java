@@ -88,8 +88,9 @@ class HarmlessMonitoringIT {
     }
 
     @Test
-    void repeatedProbesWithAWrongPasswordCauseFewTlsHandshakes() throws ServerException {
+    void aProbeWithAWrongPasswordCausesOneTlsHandshakeAndCompletesIt() throws ServerException {
         long sslAcceptsBefore = globalStatus("Ssl_accepts");
+        long finishedAcceptsBefore = globalStatus("Ssl_finished_accepts");
         try (ServerGateway gateway = MySqlFixture.probeGateway(
                 server.key(), MySqlSettingsFixtures.withAccount(MySqlFixture.USER, Secret.of("wrong")))) {
             server.execute("SET GLOBAL max_connect_errors = 100");
@@ -99,7 +100,9 @@ class HarmlessMonitoringIT {
         } finally {
             server.execute("TRUNCATE performance_schema.host_cache", "SET GLOBAL max_connect_errors = 5");
         }
-        assertThat(globalStatus("Ssl_accepts") - sslAcceptsBefore).isBetween(1L, 20L);
+        // Only an interrupted handshake counts towards max_connect_errors.
+        assertThat(globalStatus("Ssl_accepts") - sslAcceptsBefore).isEqualTo(30);
+        assertThat(globalStatus("Ssl_finished_accepts") - finishedAcceptsBefore).isEqualTo(30);
     }
 
     @Test
