@@ -28,25 +28,39 @@ public final class ReferenceTable {
 
     /** Returns the page's Markdown from the first area heading to the end. */
     public static String markdown() {
-        return Catalogue.areas().stream().map(ReferenceTable::areaTable).collect(Collectors.joining("\n"));
-    }
-
-    private static String areaTable(Area area) {
-        return "### " + area.title() + "\n" + workingKeys(area) + ignoredKeys(area);
+        String areas = Catalogue.areas().stream()
+                .filter(area ->
+                        area.keys().stream().anyMatch(key -> reasonToIgnore(key).isEmpty()))
+                .map(area -> "### " + area.title() + "\n" + workingKeys(area) + aliases(area) + "\n")
+                .collect(Collectors.joining());
+        return areas + "### Ignored keys\n" + ignoredKeys();
     }
 
     private static String workingKeys(Area area) {
         return table(
                 "| Key | Default | Notes | Description |\n|---|---|---|---|\n",
                 area.keys().stream()
-                        .filter(key -> reasonToIgnore(key).isEmpty())
+                        .filter(key -> reasonToIgnore(key).isEmpty()
+                                && key.aliasTarget().isEmpty())
                         .map(key -> row(List.of(name(key), defaultText(key), notes(key), description(key)))));
     }
 
+    private static String aliases(Area area) {
+        return table(
+                "| Key | Origin | Alias of |\n|---|---|---|\n",
+                area.keys().stream()
+                        .filter(key -> key.aliasTarget().isPresent())
+                        .map(key -> row(List.of(
+                                name(key),
+                                key.origin().label(),
+                                key.description().replaceFirst("^Alias of (`\\w+`)(\\.$)?", "$1")))));
+    }
+
     /** Keys with the same status, origin and reason share a row. */
-    private static String ignoredKeys(Area area) {
+    private static String ignoredKeys() {
         Map<List<String>, List<String>> namesByCells = new LinkedHashMap<>();
-        for (Key<?> key : area.keys()) {
+        for (Key<?> key :
+                Catalogue.areas().stream().flatMap(area -> area.keys().stream()).toList()) {
             reasonToIgnore(key)
                     .map(reason -> List.of(key.status().label(), key.origin().label(), reason))
                     .ifPresent(cells -> namesByCells
@@ -54,7 +68,7 @@ public final class ReferenceTable {
                             .add(name(key)));
         }
         return table(
-                "| Ignored keys | Status | Origin | Reason |\n|---|---|---|---|\n",
+                "| Keys | Status | Origin | Reason |\n|---|---|---|---|\n",
                 namesByCells.entrySet().stream()
                         .map(group -> "| " + String.join(", ", group.getValue()) + " " + row(group.getKey())));
     }
@@ -96,9 +110,6 @@ public final class ReferenceTable {
     }
 
     private static String defaultText(Key<?> key) {
-        if (key.aliasTarget().isPresent()) {
-            return "";
-        }
         return valueText(key.defaultValue())
                 + key.derivedDefault()
                         .map(derived -> "; " + valueText(derived.value()) + " " + derived.condition())
@@ -119,9 +130,13 @@ public final class ReferenceTable {
         return value instanceof Map<?, ?> ? "`{}`" : "`" + value + "`";
     }
 
+    private static boolean isDescribed(Key<?> key, String word) {
+        return key.description().replace("\"", "").contains("`" + word + "`");
+    }
+
     private static String description(Key<?> key) {
         String text = key.description();
-        if (key.type() == KeyType.WORD) {
+        if (key.type() == KeyType.WORD && !key.allowedWords().stream().allMatch(word -> isDescribed(key, word))) {
             text += " Allowed values: "
                     + key.allowedWords().stream()
                             .map(word -> "`\"" + word + "\"`")

@@ -7,7 +7,10 @@ import io.quorate.model.ServerStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,13 +31,16 @@ class ReservedTagsTest {
     /** To regenerate the manual's table, run with {@code -Dquorate.write=true}. */
     @Test
     void theManualsTableIsCurrent() throws IOException {
-        String table = Stream.concat(
+        Map<String, List<String>> namesByRule = Stream.concat(
                         ReservedTags.rows().stream().map(ReservedTagsTest::describe),
                         Stream.of(ServerStatus.State.values()).map(ReservedTagsTest::describe))
+                .collect(Collectors.groupingBy(
+                        Line::rule, LinkedHashMap::new, Collectors.mapping(Line::name, Collectors.toList())));
+        String table = namesByRule.entrySet().stream()
+                .map(rule -> rule.getKey().formatted(String.join("`, `", rule.getValue())))
                 .collect(Collectors.joining(
                         "",
-                        "| State | In a backup | Restore, if the server lacks it | `--replace`, if the server has it"
-                                + " | A request may |\n|---|---|---|---|---|\n",
+                        "| Kind | Names | Restore, if the server lacks it | A request may |\n|---|---|---|---|\n",
                         ""));
         String start = "<!-- reserved state -->\n";
         String doc = Files.readString(DOC);
@@ -47,7 +53,7 @@ class ReservedTagsTest {
         }
     }
 
-    private static String describe(ReservedTags.Row row) {
+    private static Line describe(ReservedTags.Row row) {
         String restore = switch (row.onRestore()) {
             case ADD -> "Added";
             case ADD_AS_FAILED_COPY -> "Added as a failed copy";
@@ -60,10 +66,10 @@ class ReservedTagsTest {
             case REMOVE_AFTER_REWIND -> "Read; remove unless a rewind is unfinished";
             case SET_OR_REMOVE -> "Read, set, remove";
         };
-        return line("Tag `" + row.name() + "`", restore, request);
+        return new Line("Tag", row.name(), restore, request);
     }
 
-    private static String describe(ServerStatus.State state) {
+    private static Line describe(ServerStatus.State state) {
         ReservedStatuses.Row row = ReservedStatuses.of(state);
         String restore = switch (row.onRestore()) {
             case ADD_IF_CONFIRMED -> "Added if the fence still applies";
@@ -73,10 +79,14 @@ class ReservedTagsTest {
             case NOTHING -> "Read";
             case RELEASE -> "Read, release";
         };
-        return line("Status `" + state.name().toLowerCase(Locale.ROOT) + "`", restore, request);
+        return new Line("Status", state.name().toLowerCase(Locale.ROOT), restore, request);
     }
 
-    private static String line(String subject, String restore, String request) {
-        return "| " + subject + " | Saved | " + restore + " | Kept | " + request + " |\n";
+    private record Line(String kind, String name, String restore, String request) {
+
+        /** The table row, with a placeholder for the names that share it. */
+        String rule() {
+            return "| " + kind + " | `%s` | " + restore + " | " + request + " |\n";
+        }
     }
 }
