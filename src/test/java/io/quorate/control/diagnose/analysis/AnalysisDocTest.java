@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -80,9 +81,15 @@ class AnalysisDocTest {
     }
 
     private static String evidenceTable() {
-        return "| Replica state in the diagnosis | Evidence |\n|---|---|\n"
+        return "| Evidence | Replica states in the diagnosis |\n|---|---|\n"
                 + Arrays.stream(ReplicaEvidence.values())
-                        .map(evidence -> "| " + evidence.description() + " | " + effectOnDiagnosis(evidence) + " |\n")
+                        .collect(Collectors.groupingBy(
+                                AnalysisDocTest::effectOnDiagnosis,
+                                LinkedHashMap::new,
+                                Collectors.mapping(ReplicaEvidence::description, Collectors.joining("; "))))
+                        .entrySet()
+                        .stream()
+                        .map(row -> "| " + row.getKey() + " | " + row.getValue() + " |\n")
                         .collect(Collectors.joining());
     }
 

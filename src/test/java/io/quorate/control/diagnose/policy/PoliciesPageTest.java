@@ -2,6 +2,7 @@ package io.quorate.control.diagnose.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class PoliciesPageTest {
         for (Setting setting : Setting.ALL) {
             String keys = setting.keys().stream().map(key -> "`" + key + "`").collect(Collectors.joining(", "));
             table.append("| `" + setting.label() + "` | " + setting.expectation() + " | " + keys + " | "
-                    + setting.description() + " |\n");
+                    + (hasItsOwnMeaning(setting) ? setting.description() + " |\n" : "|\n"));
         }
         String page = Files.readString(PAGE);
         int tableStart = page.indexOf(TABLE_START_MARKER) + TABLE_START_MARKER.length();
@@ -34,5 +35,11 @@ class PoliciesPageTest {
             return;
         }
         assertThat(page.substring(tableStart, tableEnd)).isEqualTo(table.toString());
+    }
+
+    /** The configuration reference already has the description of every other setting. */
+    private static boolean hasItsOwnMeaning(Setting setting) {
+        Key<?> key = setting.keys().getFirst();
+        return key.policyName().isEmpty() && !key.description().equals(setting.description());
     }
 }

@@ -5,7 +5,6 @@ import static io.quorate.control.act.recovery.plan.readiness.ReadinessEvaluatorF
 
 import io.quorate.base.regex.UserPattern;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
-import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
 import io.quorate.control.act.recovery.plan.gate.RecoveryGate;
 import io.quorate.control.diagnose.analysis.AnalysisMemory;
@@ -40,15 +39,6 @@ final class GateAndRecoveryFixtures {
             new RecoveryGate.GateState(false, List.of(), Map.of());
 
     private GateAndRecoveryFixtures() {}
-
-    static Check blockingCheckFor(Gate gate) {
-        ReadinessForecast readinessForecast =
-                evaluatorBlockedBy(gate).currentFailures().get(0);
-        return readinessForecast.checks().stream()
-                .filter(check -> check.gate() == gate)
-                .findFirst()
-                .orElseThrow();
-    }
 
     static ReadinessEvaluator evaluatorBlockedBy(Gate gate) {
         return switch (gate) {
