@@ -77,7 +77,7 @@ public record Annotations(
 
     /** Unlike {@link #isInMaintenanceAt}, ignores an operation's lock. */
     public boolean isInOperatorMaintenanceAt(Instant now) {
-        return maintenance.filter(m -> m.isActiveAt(now) && !m.isLockAt(now)).isPresent();
+        return maintenance.filter(m -> m.isActiveAt(now) && !m.isLock()).isPresent();
     }
 
     public boolean isInMaintenanceAt(Instant now) {

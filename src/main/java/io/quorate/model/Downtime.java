@@ -1,46 +1,50 @@
 package io.quorate.model;
 
 import java.time.Instant;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /**
- * A period, set by an operator or a recovery, in which a server's problems do not trigger automatic action.
+ * A period in which a server's problems do not trigger automatic action.
  *
- * @param reason free text, or {@link #LOST_IN_RECOVERY} for a server that a failover did not repoint to the new primary
+ * @param isLostInRecovery whether a failover has set it, on the failed primary or on a replica that it did not repoint
+ * @param job the job that has set it
  */
-public record Downtime(InstanceKey key, String owner, String reason, Instant begins, Instant ends) {
+public record Downtime(
+        InstanceKey key,
+        String owner,
+        String reason,
+        Instant begins,
+        Instant ends,
+        boolean isLostInRecovery,
+        Optional<JobRef> job) {
 
-    /** The downtime reason that a recovery sets on the failed primary and on the replicas that it could not repoint. */
+    /** The reason that a recovery gives, as in orchestrator. */
     public static final String LOST_IN_RECOVERY = "lost-in-recovery";
 
-    /** The owner of the downtimes that jobs set. Their reason begins with the job's label. */
     public static final String JOB_OWNER = "quorate";
 
-    private static final Pattern JOB_REASON = Pattern.compile("job \\d+ \\([a-z-]+\\) on ");
+    /** An operator's downtime. */
+    public Downtime(InstanceKey key, String owner, String reason, Instant begins, Instant ends) {
+        this(key, owner, reason, begins, ends, false, Optional.empty());
+    }
+
+    public static Downtime lostInRecovery(InstanceKey key, String owner, Instant begins, Instant ends) {
+        return new Downtime(key, owner, LOST_IN_RECOVERY, begins, ends, true, Optional.empty());
+    }
+
+    public static Downtime ofJob(InstanceKey key, JobRef job, String label, Instant begins, Instant ends) {
+        return new Downtime(key, JOB_OWNER, label, begins, ends, false, Optional.of(job));
+    }
 
     public boolean isActiveAt(Instant now) {
         return now.isBefore(ends);
     }
 
-    public boolean isLostInRecovery() {
-        return reason.equals(LOST_IN_RECOVERY);
-    }
-
     public boolean isSetByJob() {
-        return isSetByJob(owner, reason);
+        return job.isPresent();
     }
 
-    private static boolean isSetByJob(String owner, String reason) {
-        return owner.equals(JOB_OWNER) && JOB_REASON.matcher(reason).lookingAt();
-    }
-
-    /** Whether a recovery or a job has set the downtime, and not an operator. */
     public boolean isSetByQuorate() {
-        return isReserved(owner, reason);
-    }
-
-    /** Whether Quorate would take a downtime with this owner and reason for its own. */
-    public static boolean isReserved(String owner, String reason) {
-        return reason.equals(LOST_IN_RECOVERY) || isSetByJob(owner, reason);
+        return isLostInRecovery || isSetByJob();
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A diagnosis at the time of its registration, as stored in the history.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param clusterName the replication cluster's name at that time
  * @param replicas the direct replicas at that time
  * @param commandHint the operator's command, such as {@code force-master-failover}; empty for an automatic diagnosis
+ * @param options present if an operator asked for the recovery. A takeover has none
  */
 public record FailureSummary(
         InstanceKey key,
@@ -23,7 +25,48 @@ public record FailureSummary(
         boolean isPrimary,
         boolean isCoPrimary,
         List<InstanceKey> replicas,
-        String commandHint) {
+        String commandHint,
+        Trigger trigger,
+        Optional<Options> options) {
+
+    /** What has established the failure. The constant names are stored. */
+    public enum Trigger {
+        DIAGNOSIS,
+        FORCED_FAILOVER,
+        TAKEOVER
+    }
+
+    /** @param successor the replica that the operator wants promoted */
+    public record Options(Optional<InstanceKey> successor, boolean skipsHooks) {}
+
+    /** A failure that the analysis has found. */
+    public FailureSummary(
+            InstanceKey key,
+            String analysis,
+            String description,
+            List<String> evidence,
+            String clusterName,
+            String clusterAlias,
+            String clusterDomain,
+            boolean isPrimary,
+            boolean isCoPrimary,
+            List<InstanceKey> replicas,
+            String commandHint) {
+        this(
+                key,
+                analysis,
+                description,
+                evidence,
+                clusterName,
+                clusterAlias,
+                clusterDomain,
+                isPrimary,
+                isCoPrimary,
+                replicas,
+                commandHint,
+                Trigger.DIAGNOSIS,
+                Optional.empty());
+    }
 
     public FailureSummary {
         evidence = List.copyOf(evidence);
@@ -31,6 +74,10 @@ public record FailureSummary(
     }
 
     public FailureSummary withEvidence(List<String> newEvidence) {
+        return with(newEvidence, trigger, options);
+    }
+
+    public FailureSummary with(List<String> newEvidence, Trigger newTrigger, Optional<Options> newOptions) {
         return new FailureSummary(
                 key,
                 analysis,
@@ -42,6 +89,8 @@ public record FailureSummary(
                 isPrimary,
                 isCoPrimary,
                 replicas,
-                commandHint);
+                commandHint,
+                newTrigger,
+                newOptions);
     }
 }

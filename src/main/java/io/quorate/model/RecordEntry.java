@@ -64,9 +64,10 @@ public interface RecordEntry {
      * A job is about to restart the server, or is restarting it. The server therefore leaves its primary's {@link Acknowledgers}
      * before it goes down.
      *
-     * @param job the job's label on this cluster
+     * @param job the job's label on this cluster, for display
+     * @param work empty if the entry stems from a tag that names no job
      */
-    record PendingRestart(String job) implements RecordEntry {}
+    record PendingRestart(String job, Optional<JobRef> work) implements RecordEntry {}
 
     /** The {@code replica_net_timeout} that a recovery has lowered. */
     record OriginalNetTimeout(long seconds) implements RecordEntry {

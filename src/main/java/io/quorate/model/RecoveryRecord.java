@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -85,6 +86,7 @@ public record RecoveryRecord(
      * @param loss the transactions that only the failed primary had; empty if no loss is known
      * @param cost empty before log format 8; read {@link RecoveryRecord#cost()} instead, which works in both cases
      * @param awaitedEvidence present while the recovery is unsuccessful only because no commit of its successor was observed
+     * @param blockedCommitsIndex present if the successor could not commit at first: the index of the error that says why
      */
     public record Result(
             boolean isSuccessful,
@@ -97,7 +99,11 @@ public record RecoveryRecord(
             List<String> errors,
             Optional<Loss> loss,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryCost> cost,
-            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AwaitedEvidence> awaitedEvidence) {
+            @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<AwaitedEvidence> awaitedEvidence,
+            Optional<Integer> blockedCommitsIndex) {
+
+        /** Follows the successor's name in the {@link #blockedCommitsError}. Before log format 10, only this marks that error. */
+        public static final String CANNOT_COMMIT = " is promoted but cannot commit: ";
 
         /** Creates a result whose cost is yet to be stated. */
         public Result(
@@ -120,6 +126,7 @@ public record RecoveryRecord(
                     lostReplicas,
                     errors,
                     loss,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
         }
@@ -150,6 +157,9 @@ public record RecoveryRecord(
             participants = List.copyOf(participants);
             lostReplicas = List.copyOf(lostReplicas);
             errors = List.copyOf(errors);
+            if (blockedCommitsIndex.isPresent()) {
+                Objects.checkIndex(blockedCommitsIndex.get(), errors.size());
+            }
         }
 
         /** Returns a failed copy with the reasons added, or this result if there are none. The successor is kept. */
@@ -159,27 +169,30 @@ public record RecoveryRecord(
             }
             List<String> allErrors = new ArrayList<>(errors);
             allErrors.addAll(reasons);
-            return with(false, allErrors, cost, Optional.empty());
+            return with(false, allErrors, cost, Optional.empty(), blockedCommitsIndex);
         }
 
         public Result withCost(RecoveryCost newCost) {
-            return with(isSuccessful, errors, Optional.of(newCost), awaitedEvidence);
+            return with(isSuccessful, errors, Optional.of(newCost), awaitedEvidence, blockedCommitsIndex);
         }
 
         /** For a result whose only fault is that no commit of the successor was observed. */
-        public Result awaiting(AwaitedEvidence evidence) {
-            return with(false, errors, cost, Optional.of(evidence));
+        public Result withBlockedCommits(String error, AwaitedEvidence evidence) {
+            return with(
+                    false, withFailure(List.of(error)).errors, cost, Optional.of(evidence), Optional.of(errors.size()));
+        }
+
+        /** Why the successor could not commit when the recovery ended. */
+        public Optional<String> blockedCommitsError() {
+            return blockedCommitsIndex.map(errors::get);
         }
 
         /** The error stays, because writes were unavailable for longer than the steps show. */
         public Result withCommitsConfirmed() {
-            Optional<String> blocked = WriteOutage.blockedCommitsError(this);
-            List<String> updatedErrors = errors.stream()
-                    .map(error -> blocked.equals(Optional.of(error))
-                            ? error + " (resolved: a later probe has shown that it can commit)"
-                            : error)
-                    .toList();
-            return with(true, updatedErrors, cost, Optional.empty());
+            List<String> updatedErrors = new ArrayList<>(errors);
+            blockedCommitsIndex.ifPresent(index -> updatedErrors.set(
+                    index, errors.get(index) + " (resolved: a later probe has shown that it can commit)"));
+            return with(true, updatedErrors, cost, Optional.empty(), blockedCommitsIndex);
         }
 
         /** Whether the result has a field that log format 8 has added. */
@@ -188,14 +201,15 @@ public record RecoveryRecord(
         }
 
         public Result withoutFormat8() {
-            return with(isSuccessful, errors, Optional.empty(), Optional.empty());
+            return with(isSuccessful, errors, Optional.empty(), Optional.empty(), blockedCommitsIndex);
         }
 
         private Result with(
                 boolean isNowSuccessful,
                 List<String> newErrors,
                 Optional<RecoveryCost> newCost,
-                Optional<AwaitedEvidence> evidence) {
+                Optional<AwaitedEvidence> evidence,
+                Optional<Integer> blockedIndex) {
             return new Result(
                     isNowSuccessful,
                     successor,
@@ -207,7 +221,8 @@ public record RecoveryRecord(
                     newErrors,
                     loss,
                     newCost,
-                    evidence);
+                    evidence,
+                    blockedIndex);
         }
 
         /** The stated cost, or else what follows from the rest of this result. */
@@ -343,7 +358,9 @@ public record RecoveryRecord(
         if (isPlanned()) {
             return Optional.of("Planned takeover");
         }
-        return failure.commandHint().startsWith("force-") ? Optional.of("Forced failover") : Optional.empty();
+        return failure.trigger() == FailureSummary.Trigger.FORCED_FAILOVER
+                ? Optional.of("Forced failover")
+                : Optional.empty();
     }
 
     /** Whether another leader ended the recovery, which also acknowledges it. The result then lists no changes. */
@@ -364,6 +381,11 @@ public record RecoveryRecord(
         return successor()
                 .or(() -> result.filter(r -> isImported() && r.isSuccessful())
                         .flatMap(r -> r.participants().stream().findFirst()));
+    }
+
+    /** The replica that an operator named for this recovery. */
+    public Optional<InstanceKey> designatedSuccessor() {
+        return failure.options().flatMap(FailureSummary.Options::successor);
     }
 
     public Optional<InstanceKey> successor() {

@@ -19,9 +19,6 @@ public final class WriteOutage {
     /** The evidence of a takeover whose primary took no writes even before the takeover. */
     public static final String PRIMARY_WAS_READ_ONLY = "the primary was read-only before the takeover";
 
-    /** Follows the new primary's name in the error of a failover after which commits still hang. */
-    public static final String CANNOT_COMMIT = " is promoted but cannot commit: ";
-
     private static final Pattern MEASURED_OUTAGE =
             Pattern.compile(" is writable; writes were unavailable for (\\d{1,15}) ms");
     private static final Pattern UNREACHABLE_SINCE = Pattern.compile("unreachable since (\\S+Z) .*", Pattern.DOTALL);
@@ -60,18 +57,11 @@ public final class WriteOutage {
                 .findFirst();
     }
 
-    /** The recovery's error which says that the successor cannot commit, if there is one. */
-    public static Optional<String> blockedCommitsError(RecoveryRecord.Result result) {
-        return result.successor()
-                .flatMap(successor -> result.errors().stream()
-                        .filter(error -> error.startsWith(successor + CANNOT_COMMIT))
-                        .findFirst());
-    }
-
     private static Optional<Duration> ofFailover(
             RecoveryRecord recovery, InstanceKey successor, List<RecoveryStep> steps) {
-        boolean doCommitsHang =
-                recovery.result().flatMap(WriteOutage::blockedCommitsError).isPresent();
+        boolean doCommitsHang = recovery.result()
+                .flatMap(RecoveryRecord.Result::blockedCommitsError)
+                .isPresent();
         Optional<Instant> end = steps.stream()
                 .filter(step -> match(step, successor, MADE_WRITABLE).findAny().isPresent())
                 .map(RecoveryStep::at)

@@ -81,7 +81,8 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
         Optional<Instant> ends = Optional.of(period.ends());
         Change change =
                 new MetadataChange.BeginMaintenance(key, period.owner(), period.reason(), period.begins(), ends);
-        Maintenance requestedLock = new Maintenance(0, key, period.owner(), period.reason(), period.begins(), ends);
+        Maintenance requestedLock =
+                new Maintenance(0, key, period.owner(), period.reason(), period.begins(), ends, /* isLock= */ false);
         return changes.propose(requester, change)
                 .thenApply(state -> maintenance(state, key).orElse(requestedLock));
     }

@@ -2,6 +2,7 @@ package io.quorate.service;
 
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -69,7 +70,7 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
         // A retry must not be planned again, because the job of the first request has changed the clusters.
         String requestId = requester.idempotentRequest("").changeId();
         Optional<Job> earlier =
-                list().stream().filter(job -> job.wasStartedBy(requestId)).findFirst();
+                list().stream().filter(job -> job.requestId().equals(requestId)).findFirst();
         if (earlier.isPresent()) {
             changes.authorizer().require(requester, new JobChange.CreateJob(earlier.get()));
             return CompletableFuture.completedFuture(earlier.get());
@@ -85,8 +86,8 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
                                 + preview.planId(),
                         "Repeat the dry run.");
             }
-            Job job = preview.toJob(
-                    fleet.owner(requester), Job.requestIdOf(requester.principal(), requestId), fleet.now());
+            Job job = preview.toJob(fleet.owner(requester), requestId, fleet.now())
+                    .withOrigin(Optional.of(requester.principal().toText()), Optional.empty());
             JobQuota.refusal(requester, job, ports.log().state().jobRegistry()).ifPresent(reason -> {
                 throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
             });
@@ -126,7 +127,7 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
     /** @param acceptsWarnings whether the warnings that the stopped clusters have now no longer stop the job */
     public CompletionStage<Job> resume(Requester requester, long id, boolean acceptsWarnings) {
         ObserveOnly.refuseUnlessDryRun(ports, requester);
-        SortedMap<String, List<String>> accepted = new TreeMap<>();
+        SortedMap<String, List<FindingKey>> accepted = new TreeMap<>();
         for (JobCluster work : get(id).clusters()) {
             if (acceptsWarnings && work.state() == WorkState.STOPPED) {
                 accepted.put(work.clusterId(), warningsOf(work));
@@ -140,11 +141,11 @@ public record Jobs(FleetLookup fleet, Changes changes, Ports ports) {
         return send(requester, new JobChange.CancelJob(id, fleet.owner(requester), fleet.now()));
     }
 
-    private List<String> warningsOf(JobCluster work) {
+    private List<FindingKey> warningsOf(JobCluster work) {
         return fleet.view().clusterById(work.clusterId()).stream()
                 .flatMap(cluster -> ports.findings().ofCluster(cluster).stream())
                 .filter(finding -> finding.severity() == FindingSeverity.WARNING)
-                .map(JobCluster::keyOf)
+                .map(FindingKey::of)
                 .toList();
     }
 

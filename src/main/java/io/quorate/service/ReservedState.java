@@ -7,12 +7,13 @@ import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.Registrations;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.Discard;
-import io.quorate.model.Downtime;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
 import io.quorate.model.RecordEntry.PendingRestart;
 import io.quorate.model.ReservedStatuses;
 import io.quorate.model.ServerStatus;
@@ -40,6 +41,10 @@ public record ReservedState(ReplicatedState state) {
             return ReservedTags.find(delete.name()).flatMap(row -> refusalToRemove(row, delete.key()));
         } else if (change instanceof MetadataChange.BeginDowntime begin) {
             return refusalOfDowntime(begin.downtime().owner(), begin.downtime().reason());
+        } else if (change instanceof MetadataChange.BeginMaintenance begin
+                && MarkText.isLock(begin.reason(), begin.endsAt())) {
+            return Optional.of("Quorate ends the reasons of its own locks with '" + Maintenance.LOCK_MARK.strip()
+                    + "'; give another reason");
         } else if (change instanceof ClusterChange.SetDowntime set) {
             return set.downtime().flatMap(downtime -> refusalOfDowntime(downtime.owner(), downtime.reason()));
         } else if (change instanceof RecoveryChange.SetServerStatus set) {
@@ -85,9 +90,9 @@ public record ReservedState(ReplicatedState state) {
                 state.jobRegistry()
                         .open()
                         .filter(job -> job.clusters().stream()
-                                .map(job::labelOn)
-                                .map(PendingRestart::new)
-                                .anyMatch(entry::equals))
+                                .map(job::refOn)
+                                .anyMatch(work -> entry instanceof PendingRestart restart
+                                        && restart.work().equals(Optional.of(work))))
                         .findFirst()
                         .map(job -> prefix + " while " + job.label() + " is open; cancel the job instead");
             case REMOVE_AFTER_REWIND ->
@@ -100,8 +105,10 @@ public record ReservedState(ReplicatedState state) {
         });
     }
 
+    /** Before log format 10 these marks take effect, and in every format they mislead a reader of API v1. */
     private static Optional<String> refusalOfDowntime(String owner, String reason) {
-        return Downtime.isReserved(owner, reason)
+        return MarkText.isLostInRecovery(reason)
+                        || MarkText.jobOfDowntime(owner, reason).isPresent()
                 ? Optional.of("Quorate uses the reason '" + reason + "' for its own downtimes; give another reason")
                 : Optional.empty();
     }

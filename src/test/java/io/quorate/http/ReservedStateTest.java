@@ -137,6 +137,11 @@ class ReservedStateTest {
     }
 
     @Test
+    void aMaintenanceCannotPoseAsTheLockOfAnOperation() {
+        assertRefused(put("instances/db2:3306/maintenance", "{'reason':'move (operation lock)'}"));
+    }
+
+    @Test
     void theProgressOfTheFirstImportCannotBeSet() {
         assertRefused(put("hosts/*/attributes/quorate-import", "{'value':'v'}"));
         assertThat(node.send(put("hosts/db2/attributes/quorate-import", "{'value':'v'}"))

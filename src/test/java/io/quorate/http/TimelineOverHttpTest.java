@@ -76,7 +76,9 @@ class TimelineOverHttpTest {
                 true,
                 false,
                 List.of(),
-                isTakeover ? "graceful-master-takeover" : "");
+                isTakeover ? "graceful-master-takeover" : "",
+                isTakeover ? FailureSummary.Trigger.TAKEOVER : FailureSummary.Trigger.DIAGNOSIS,
+                Optional.empty());
         if (!isTakeover) {
             node.log.propose(new RecoveryChange.RegisterDetection(failure, true, "node1", at, Duration.ZERO));
         }

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -166,11 +167,18 @@ final class TopologyServerSpec {
     Annotations annotations(Instant now) {
         return TestTags.annotations(
                 downtimeLeft.map(remainingTime -> new Downtime(
-                        key, "tester", downtimeReason, now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
+                        key,
+                        "tester",
+                        downtimeReason,
+                        now.minus(Duration.ofMinutes(1)),
+                        now.plus(remainingTime),
+                        MarkText.isLostInRecovery(downtimeReason),
+                        Optional.empty())),
                 clusterDowntimeLeft.map(remainingTime -> new ClusterDowntime(
                         "tester", "planned upgrade", now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
                 inMaintenance
-                        ? Optional.of(new Maintenance(ordinal, key, "tester", "planned upgrade", now, Optional.empty()))
+                        ? Optional.of(new Maintenance(
+                                ordinal, key, "tester", "planned upgrade", now, Optional.empty(), false))
                         : Optional.empty(),
                 registeredPromotionRule,
                 tags,

@@ -27,14 +27,12 @@ class WriteOutageTest {
         FailureSummary failure =
                 new FailureSummary(DB1, "DeadMaster", "", evidence, "db1:3306", "shop", "", true, false, List.of(), "");
         RecoveryRecord.Result result = new RecoveryRecord.Result(
-                errors.length == 0,
-                Optional.of(DB2),
-                "",
-                "",
-                BinlogCoordinates.NONE,
-                List.of(),
-                List.of(),
-                List.of(errors));
+                errors.length == 0, Optional.of(DB2), "", "", BinlogCoordinates.NONE, List.of(), List.of(), List.of());
+        for (String error : errors) {
+            result = error.contains(RecoveryRecord.Result.CANNOT_COMMIT)
+                    ? result.withBlockedCommits(error, RecoveryRecord.AwaitedEvidence.ABLE_TO_COMMIT)
+                    : result.withFailure(List.of(error));
+        }
         return new RecoveryRecord(
                 1,
                 "uid",

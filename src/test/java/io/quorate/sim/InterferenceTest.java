@@ -13,6 +13,7 @@ import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.operations.run.OperationRequest;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.JobRef;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecordEntry.ReconnectIntent;
@@ -361,9 +362,9 @@ class InterferenceTest {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
             var now = sim.clock().instant();
-            sim.commit(new MetadataChange.BeginDowntime(new Downtime(
+            sim.commit(new MetadataChange.BeginDowntime(Downtime.ofJob(
                     sim.key("db3"),
-                    Downtime.JOB_OWNER,
+                    new JobRef(1, "db"),
                     "job 1 (rolling-restart) on db",
                     now,
                     now.plus(Duration.ofHours(1)))));

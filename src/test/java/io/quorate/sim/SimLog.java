@@ -5,8 +5,10 @@ import io.quorate.consensus.log.LogUnavailable;
 import io.quorate.consensus.log.OutcomeUnknown;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.consensus.statemachine.StateCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -87,7 +89,10 @@ final class SimLog implements ReplicatedLog {
     }
 
     private Change storable(Change change) {
-        return supports(change.format()) ? change : change.forOlderNodes();
+        Change supported = supports(change.format()) ? change : change.forOlderNodes();
+        return supports(Formats.V10)
+                ? supported
+                : StateCodec.decodeChange(StateCodec.encode(supported, raft.supportedFormat));
     }
 
     private CompletionStage<Outcome> submit(Proposal proposal) {

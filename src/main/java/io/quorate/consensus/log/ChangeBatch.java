@@ -3,6 +3,7 @@ package io.quorate.consensus.log;
 import io.quorate.consensus.raft.core.log.Bytes;
 import io.quorate.consensus.raft.core.log.RequestId;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.Transition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,8 @@ public final class ChangeBatch {
             Object event = requestId
                     .<Object>map(id -> new RequestedChange(id, change, nowMillis))
                     .orElse(change);
-            events.add(event);
+            int format = state.state().format();
+            events.add(format < Formats.V10 ? new OlderEvent(event, format) : event);
             state = state.applyEvent(event, transition);
         }
         return OutcomeCodec.encode(transition.outcome());

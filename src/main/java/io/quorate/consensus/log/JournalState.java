@@ -44,6 +44,9 @@ public record JournalState(ReplicatedState state, Sessions sessions) implements 
     }
 
     public JournalState applyEvent(Object event) {
+        if (event instanceof OlderEvent older) {
+            return applyEvent(older.event());
+        }
         Change change = event instanceof RequestedChange requested ? requested.change() : (Change) event;
         return applyEvent(event, change.applyTo(state));
     }

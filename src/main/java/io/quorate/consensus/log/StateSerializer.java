@@ -6,6 +6,7 @@ import io.quorate.consensus.raft.actor.wire.BinaryOut;
 import io.quorate.consensus.raft.core.log.RequestId;
 import io.quorate.consensus.raft.core.session.Sessions;
 import io.quorate.consensus.statemachine.Change;
+import io.quorate.consensus.statemachine.Formats;
 import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.consensus.statemachine.StateCodec;
 
@@ -26,6 +27,9 @@ public final class StateSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object value) {
+        if (value instanceof OlderEvent older) {
+            return manifest(older.event());
+        }
         if (value instanceof Change) {
             return CHANGE;
         }
@@ -37,14 +41,20 @@ public final class StateSerializer extends SerializerWithStringManifest {
 
     @Override
     public byte[] toBinary(Object value) {
+        return value instanceof OlderEvent(Object event, int format)
+                ? toBinary(event, format)
+                : toBinary(value, Formats.CURRENT);
+    }
+
+    private static byte[] toBinary(Object value, int format) {
         if (value instanceof Change change) {
-            return StateCodec.encode(change);
+            return StateCodec.encode(change, format);
         }
         if (value instanceof RequestedChange requestedChange) {
             return new BinaryOut(256)
                     .putText(requestedChange.requestId().text())
                     .putLong(requestedChange.acceptedAtMillis())
-                    .putByteArray(StateCodec.encode(requestedChange.change()))
+                    .putByteArray(StateCodec.encode(requestedChange.change(), format))
                     .toArray();
         }
         if (value instanceof JournalState journalState) {

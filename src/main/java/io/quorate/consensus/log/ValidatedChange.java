@@ -29,7 +29,7 @@ public record ValidatedChange(Change change, Bytes encoded) {
     static ValidatedChange of(Change change, ReplicatedState state) {
         checkRepeatedText(change);
         try {
-            byte[] encoded = StateCodec.encode(change);
+            byte[] encoded = StateCodec.encode(change, state.format());
             checkSize(encoded.length);
             Change decoded = StateCodec.decodeChange(encoded);
             // Key-value writes need no trial run: they hold only strings, which a snapshot stores as values and never

@@ -79,7 +79,7 @@ public final class Claims {
         Stream<Claim> ofMaintenance = Stream.ofNullable(
                         state.metadata().maintenances().get(server))
                 .filter(record -> record.isActiveAt(now))
-                .map(record -> Claim.of(record, now));
+                .map(Claim::of);
         Stream<Claim> ofJobs = state.jobRegistry()
                 .open()
                 .filter(job -> job.clusters().stream().anyMatch(work -> isWorkingOn(work, server)))

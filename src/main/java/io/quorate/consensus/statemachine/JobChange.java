@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;
@@ -56,7 +57,7 @@ public sealed interface JobChange extends Change {
     }
 
     /** @param acceptedFindings by cluster ID, the keys of the warnings that replace those accepted before */
-    record ResumeJob(long id, SortedMap<String, List<String>> acceptedFindings, Instant at)
+    record ResumeJob(long id, SortedMap<String, List<FindingKey>> acceptedFindings, Instant at)
             implements JobChange, OperatorCommand {
         @Override
         public Transition applyTo(ReplicatedState state) {

@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine;
 
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobState;
@@ -40,7 +41,7 @@ record JobTransitions(ReplicatedState state, Job job, Instant at) {
         };
     }
 
-    Transition resume(Map<String, List<String>> acceptedFindings) {
+    Transition resume(Map<String, List<FindingKey>> acceptedFindings) {
         if (job.state() == JobState.RUNNING || job.state() == JobState.SCHEDULED) {
             return Transition.done(state, job.id());
         }

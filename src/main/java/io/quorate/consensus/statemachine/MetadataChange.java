@@ -1,6 +1,7 @@
 package io.quorate.consensus.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
@@ -48,7 +49,8 @@ public sealed interface MetadataChange extends Change {
                         state, key + " is already in maintenance by " + existing.owner() + ": " + existing.reason());
             }
             long id = metadata.nextMaintenanceId();
-            Maintenance maintenance = new Maintenance(id, key, owner, reason, at, endsAt);
+            boolean isLock = state.format() < Formats.V10 && MarkText.isLock(reason, endsAt);
+            Maintenance maintenance = new Maintenance(id, key, owner, reason, at, endsAt, isLock);
             return Transition.done(
                     state.with(metadata.withMaintenances(
                             ServerMetadata.plus(metadata.maintenances(), key, maintenance), id + 1)),
@@ -93,6 +95,8 @@ public sealed interface MetadataChange extends Change {
             ServerMetadata metadata = state.metadata();
             SortedMap<InstanceKey, Maintenance> maintenances = metadata.maintenances();
             long id = metadata.nextMaintenanceId();
+            // A snapshot before log format 10 keeps only the mark, and must give the same state as a replay.
+            boolean isLock = state.format() >= Formats.V10 || MarkText.isLock(reason, Optional.of(endsAt));
             for (InstanceKey key : keys) {
                 Maintenance existing = maintenances.get(key);
                 if (existing != null && existing.isActiveAt(at)) {
@@ -101,7 +105,7 @@ public sealed interface MetadataChange extends Change {
                             key + " is already in maintenance by " + existing.owner() + ": " + existing.reason());
                 }
                 maintenances = ServerMetadata.plus(
-                        maintenances, key, new Maintenance(id++, key, owner, reason, at, Optional.of(endsAt)));
+                        maintenances, key, new Maintenance(id++, key, owner, reason, at, Optional.of(endsAt), isLock));
             }
             return Transition.done(
                     state.with(metadata.withMaintenances(maintenances, id)), metadata.nextMaintenanceId());
@@ -134,7 +138,8 @@ public sealed interface MetadataChange extends Change {
                                     lock.owner(),
                                     lock.reason(),
                                     lock.begins(),
-                                    Optional.of(endsAt)));
+                                    Optional.of(endsAt),
+                                    lock.isLock()));
                     renewedCount++;
                 }
             }

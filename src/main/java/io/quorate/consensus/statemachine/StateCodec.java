@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,14 +22,17 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.gtid.GtidSet;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +61,8 @@ public final class StateCodec {
 
     /** Cached, because each new writer or reader would look up its serializer again. */
     private static final ObjectWriter CHANGE_WRITER = MAPPER.writerFor(Change.class);
+
+    private static final ObjectWriter OLDER_CHANGE_WRITER = CHANGE_WRITER.with(Format10Fields.OMITTED);
 
     private static final ObjectReader CHANGE_READER = MAPPER.readerFor(Change.class);
 
@@ -160,6 +166,8 @@ public final class StateCodec {
                 .addKeyDeserializer(InstanceKey.class, new KeyReader())
                 .addSerializer(GtidSet.class, new GtidSetCodec.Writer())
                 .addDeserializer(GtidSet.class, new GtidSetCodec.Reader())
+                .addSerializer(FindingKey.class, ToStringSerializer.instance)
+                .addDeserializer(FindingKey.class, new FindingKeyReader())
                 .addSerializer(KeyValues.class, new KeyValuesCodec.Writer())
                 .addDeserializer(KeyValues.class, new KeyValuesCodec.Reader());
         // Tolerate unpaired surrogates, which JSON input or a truncated string may contain.
@@ -177,7 +185,8 @@ public final class StateCodec {
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .build();
         CBORMapper mapper = CBORMapper.builder(factory)
-                .addModules(new Jdk8Module(), new JavaTimeModule(), module)
+                .addModules(new Jdk8Module(), new JavaTimeModule(), module, new Format10Fields())
+                .filterProvider(Format10Fields.WRITTEN)
                 .addMixIn(Change.class, ChangeTypeMixin.class)
                 .addMixIn(RecordEntry.class, EntryTypeMixin.class)
                 .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
@@ -192,18 +201,28 @@ public final class StateCodec {
     }
 
     public static byte[] encode(Change change) {
+        return encode(change, Formats.CURRENT);
+    }
+
+    /** @param format the log's active format. Before format 10, the {@link Format10Fields} are left out */
+    public static byte[] encode(Change change, int format) {
         return change instanceof KeyValueChange keyValues
                 ? KeyValueChangeCodec.encode(keyValues)
-                : write(CHANGE_WRITER, change);
+                : write(format < Formats.V10 ? OLDER_CHANGE_WRITER : CHANGE_WRITER, change);
     }
 
     public static byte[] encode(ReplicatedState state) {
-        return write(MAPPER.writerFor(ReplicatedState.class), state);
+        return write(writerOf(state), state);
     }
 
     /** Writes the same bytes as {@link #encode(ReplicatedState)}, and leaves the stream open. */
     public static void encode(ReplicatedState state, OutputStream out) throws IOException {
-        MAPPER.writerFor(ReplicatedState.class).writeValue(out, state);
+        writerOf(state).writeValue(out, state);
+    }
+
+    private static ObjectWriter writerOf(ReplicatedState state) {
+        return MAPPER.writerFor(ReplicatedState.class)
+                .with(state.format() < Formats.V10 ? Format10Fields.OMITTED : Format10Fields.WRITTEN);
     }
 
     /**
@@ -288,6 +307,13 @@ public final class StateCodec {
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "tag")
     private interface EntryTypeMixin {}
+
+    private static final class FindingKeyReader extends JsonDeserializer<FindingKey> {
+        @Override
+        public FindingKey deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return MarkText.findingKey(context.readValue(in, String.class));
+        }
+    }
 
     private static final class KeyWriter extends JsonSerializer<InstanceKey> {
         @Override

@@ -2,7 +2,6 @@ package io.quorate.health.findings;
 
 import io.quorate.config.keys.DurabilityKeys;
 import io.quorate.config.keys.RecoveryKeys;
-import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
 import io.quorate.control.act.recovery.plan.failover.ReturnAdvice;
 import io.quorate.control.act.recovery.plan.gate.Check;
 import io.quorate.control.act.recovery.plan.gate.Gate;
@@ -285,7 +284,7 @@ final class PrimaryFailureRules {
         Instant since = facts.unreachableSince(primary).orElse(Instant.MAX);
         return facts.history().involving(primary.key()).stream()
                 .filter(attempt -> attempt.startedAt().isAfter(since) && !attempt.wasAbandoned())
-                .filter(attempt -> DesignatedSuccessor.of(attempt).equals(Optional.of(candidate)))
+                .filter(attempt -> attempt.designatedSuccessor().equals(Optional.of(candidate)))
                 .filter(attempt -> attempt.intent()
                         .flatMap(RecoveryRecord.RecoveryIntent::successor)
                         .isPresent())

@@ -9,6 +9,7 @@ import io.quorate.control.observe.readmodel.NameLookup;
 import io.quorate.health.timeline.Timeline.Item;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.DetectionRecord;
+import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.TimelineEntry;
@@ -178,7 +179,7 @@ final class TimelineBuilder {
 
     /** A forced failover also records a detection, although no failure was detected. That detection is left out. */
     private void addDetection(DetectionRecord detection) {
-        if (!detection.failure().commandHint().isEmpty()) {
+        if (detection.failure().trigger() != FailureSummary.Trigger.DIAGNOSIS) {
             return;
         }
         Optional<ClusterView> cluster = clusters.ofFailure(detection.failure(), detection.startedAt());

@@ -44,9 +44,9 @@ public record Claim(
         return servers;
     }
 
-    public static Claim of(Maintenance record, Instant now) {
+    public static Claim of(Maintenance record) {
         return new Claim(
-                record.isLockAt(now) ? ClaimPriority.OPERATION : ClaimPriority.MAINTENANCE,
+                record.isLock() ? ClaimPriority.OPERATION : ClaimPriority.MAINTENANCE,
                 record.owner() + ": " + record.reason(),
                 Optional.empty(),
                 Set.of(record.key()),

@@ -1,5 +1,6 @@
 package io.quorate.model.jobs;
 
+import io.quorate.model.JobRef;
 import io.quorate.model.users.Principal;
 import java.time.Instant;
 import java.util.List;
@@ -11,11 +12,12 @@ import java.util.Optional;
  *
  * @param id numbers the jobs from 1; 0 for a job that is not stored
  * @param owner the user who started the job; empty if callers are anonymous
- * @param requestId identifies the request that started the job, so that a retry starts no second job. For
- *     an operator's job it is a value of {@link #requestIdOf}
+ * @param requestId identifies the request that started the job, so that a retry starts no second job
  * @param message why the job is in its state; may be empty
  * @param updatedAt the time of the last change; for a job that has ended, its end
  * @param clusters the clusters that have work or were skipped, in the order in which the job takes them
+ * @param sender who sent the request, as {@link Principal#toText} writes it; empty if that is not recorded
+ * @param scheduledFor the time in the cluster's drill schedule for which this drill was started
  */
 public record Job(
         long id,
@@ -26,26 +28,12 @@ public record Job(
         JobState state,
         String message,
         Instant updatedAt,
-        List<JobCluster> clusters) {
-
-    /** No client can imitate this prefix, because white space is stripped from request IDs. */
-    private static final String PRINCIPAL_PREFIX = " ";
+        List<JobCluster> clusters,
+        Optional<String> sender,
+        Optional<Instant> scheduledFor) {
 
     public Job {
         clusters = List.copyOf(clusters);
-    }
-
-    /**
-     * Identifies a request by its sender and its ID. The sender shares a field with the ID because log format 6 has no
-     * other field for it. The result is stored, so its form must not change.
-     */
-    public static String requestIdOf(Principal sender, String id) {
-        return PRINCIPAL_PREFIX + sender.toText() + " " + id;
-    }
-
-    /** Whether the request with this ID started the job. */
-    public boolean wasStartedBy(String id) {
-        return id.equals(requestId.startsWith(PRINCIPAL_PREFIX) ? requestId.split(" ", 3)[2] : requestId);
     }
 
     /**
@@ -53,10 +41,7 @@ public record Job(
      * name is known. A scheduled drill has no owner.
      */
     public String principal() {
-        if (requestId.startsWith(PRINCIPAL_PREFIX)) {
-            return requestId.split(" ", 3)[1];
-        }
-        return owner.isEmpty() ? Principal.QUORATE : new Principal.Name(owner).toText();
+        return sender.orElseGet(() -> owner.isEmpty() ? Principal.QUORATE : new Principal.Name(owner).toText());
     }
 
     public JobKind kind() {
@@ -68,9 +53,13 @@ public record Job(
         return "job " + id + " (" + kind().apiName() + ")";
     }
 
-    /** Such as "job 7 (evacuate) on shop". Stored in the job's tags and downtimes, so its form must not change. */
+    /** Such as "job 7 (evacuate) on shop". Nodes before log format 10 recognize a job's tags and downtimes by this form. */
     public String labelOn(JobCluster work) {
         return label() + " on " + work.alias();
+    }
+
+    public JobRef refOn(JobCluster work) {
+        return new JobRef(id, work.alias());
     }
 
     public Optional<JobCluster> cluster(String clusterId) {
@@ -126,14 +115,31 @@ public record Job(
     }
 
     public Job withState(JobState newState, String newMessage, Instant at) {
-        return new Job(id, request, owner, requestId, createdAt, newState, newMessage, at, clusters);
+        return new Job(
+                id, request, owner, requestId, createdAt, newState, newMessage, at, clusters, sender, scheduledFor);
     }
 
     public Job withClusters(List<JobCluster> newClusters, Instant at) {
-        return new Job(id, request, owner, requestId, createdAt, state, message, at, newClusters);
+        return new Job(id, request, owner, requestId, createdAt, state, message, at, newClusters, sender, scheduledFor);
     }
 
     public Job withId(long newId) {
-        return new Job(newId, request, owner, requestId, createdAt, state, message, updatedAt, clusters);
+        return new Job(
+                newId, request, owner, requestId, createdAt, state, message, updatedAt, clusters, sender, scheduledFor);
+    }
+
+    public Job withOrigin(Optional<String> newSender, Optional<Instant> scheduledTime) {
+        return new Job(
+                id,
+                request,
+                owner,
+                requestId,
+                createdAt,
+                state,
+                message,
+                updatedAt,
+                clusters,
+                newSender,
+                scheduledTime);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.model.jobs;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingKey;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  *
  * @param alias the cluster's alias when the job was planned
  * @param primary the cluster's primary when the job was planned
- * @param acceptedFindings the {@linkplain #keyOf keys} of the warnings that do not stop the job, because the operator has seen them
+ * @param acceptedFindings the warnings that do not stop the job, because the operator has seen them
  * @param message why the work stopped or was skipped, or what the cleanup could not do; may be empty
  * @param needsCleanUp whether the work has stopped or was cancelled, and the leader has yet to remove what the job set
  */
@@ -24,7 +24,7 @@ public record JobCluster(
         String alias,
         InstanceKey primary,
         List<JobStep> steps,
-        List<String> acceptedFindings,
+        List<FindingKey> acceptedFindings,
         WorkState state,
         String message,
         boolean needsCleanUp) {
@@ -36,13 +36,12 @@ public record JobCluster(
 
     /** Work that has not begun. */
     public static JobCluster planned(
-            String clusterId, String alias, InstanceKey primary, List<JobStep> steps, List<String> acceptedFindings) {
+            String clusterId,
+            String alias,
+            InstanceKey primary,
+            List<JobStep> steps,
+            List<FindingKey> acceptedFindings) {
         return new JobCluster(clusterId, alias, primary, steps, acceptedFindings, WorkState.PENDING, "", false);
-    }
-
-    /** Identifies a finding within its cluster. Unlike the finding's ID, the key never depends on the primary. */
-    public static String keyOf(Finding finding) {
-        return finding.code() + finding.server().map(server -> ":" + server).orElse("");
     }
 
     /** The index of the first step that is not done. */
@@ -111,8 +110,8 @@ public record JobCluster(
         return new JobCluster(clusterId, alias, primary, newSteps, acceptedFindings, state, message, needsCleanUp);
     }
 
-    public JobCluster withAcceptedFindings(List<String> findingIds) {
-        return new JobCluster(clusterId, alias, primary, steps, findingIds, state, message, needsCleanUp);
+    public JobCluster withAcceptedFindings(List<FindingKey> findings) {
+        return new JobCluster(clusterId, alias, primary, steps, findings, state, message, needsCleanUp);
     }
 
     public JobCluster withCleanUpNeeded(boolean isNeeded) {

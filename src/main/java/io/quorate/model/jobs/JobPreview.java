@@ -78,7 +78,9 @@ public record JobPreview(JobRequest request, String planId, List<String> problem
                 state,
                 "",
                 now,
-                clusters.stream().map(Entry::toStoredWork).toList());
+                clusters.stream().map(Entry::toStoredWork).toList(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Why the job cannot start; empty if it can. */

@@ -54,7 +54,9 @@ record MetadataRestore(RestorePlan plan) {
                 MetadataChange.SetHostnameOverride::new,
                 key -> new MetadataChange.SetHostnameOverride(key, ""));
         for (Maintenance maintenance : savedMetadata.maintenances().values()) {
+            // A lock belongs to an operation that the restore does not resume.
             if (maintenance.isActiveAt(plan.now)
+                    && !maintenance.isLock()
                     && !currentMetadata.maintenances().containsKey(maintenance.key())) {
                 plan.add(new MetadataChange.BeginMaintenance(
                         maintenance.key(),

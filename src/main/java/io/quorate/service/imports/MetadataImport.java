@@ -13,6 +13,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.service.ReservedState;
@@ -74,12 +75,16 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
 
     private void importDowntime(ImportedPeriod period) {
         InstanceKey key = parseKey(period.server());
+        String owner = truncate(period.owner());
+        String reason = truncate(period.reason());
         Downtime downtime = new Downtime(
                 key,
-                truncate(period.owner()),
-                truncate(period.reason()),
+                owner,
+                reason,
                 requireValidTime(period.begins()),
-                requireValidTime(period.ends()));
+                requireValidTime(period.ends()),
+                MarkText.isLostInRecovery(reason),
+                MarkText.jobOfDowntime(owner, reason));
         if (!downtime.isActiveAt(now)) {
             draft.count(Kind.DOWNTIMES, Result.SKIPPED);
             return;

@@ -5,7 +5,6 @@ import io.quorate.control.act.recovery.run.RecoveryOutcome;
 import io.quorate.control.diagnose.supervision.Supervisors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.WriteOutage;
 import io.quorate.service.port.JobCommands;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
@@ -68,7 +67,7 @@ public record OperatorRecovery(
     private static ManualRecoveryResult toResult(RecoveryOutcome outcome) {
         if (outcome instanceof RecoveryOutcome.Completed completed) {
             RecoveryRecord.Result result = completed.result();
-            Optional<String> blockedCommits = WriteOutage.blockedCommitsError(result);
+            Optional<String> blockedCommits = result.blockedCommitsError();
             if (blockedCommits.isPresent()) {
                 return new ManualRecoveryResult(Optional.empty(), blockedCommits.get());
             }

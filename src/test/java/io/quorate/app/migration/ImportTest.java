@@ -15,6 +15,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.JobRef;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.service.api.v2.DocumentCodec;
@@ -244,8 +245,8 @@ class ImportTest {
 
     @Test
     void theDowntimeOfAJobIsNeitherImportedNorReplaced() {
-        Downtime ofJob =
-                new Downtime(db1, "quorate", "job 7 (rolling-restart) on shop", sample.now, sample.now.plusSeconds(60));
+        Downtime ofJob = Downtime.ofJob(
+                db1, new JobRef(7, "shop"), "job 7 (rolling-restart) on shop", sample.now, sample.now.plusSeconds(60));
         ImportRequest.ImportedPeriod forged = new ImportRequest.ImportedPeriod(
                 db1.toString(), ofJob.owner(), ofJob.reason(), ofJob.begins(), ofJob.ends());
         commit(requestWith(List.of(), List.of(forged)), true);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RandomChanges;
 import io.quorate.consensus.statemachine.ReplicatedState;
@@ -22,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every change that passes validation can be applied on every node and restored from a snapshot. */
 class ChangePropertiesTest {
@@ -30,12 +31,14 @@ class ChangePropertiesTest {
     private final ReplicatedStateMachine stateMachine = new ReplicatedStateMachine();
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
-    void restoringFromSnapshotsGivesTheSameStateAsRunningWithoutARestart(long seed) throws IOException {
+    @CsvSource({"1, 1", "2, 1", "3, 7", "4, 9", "5, 10", "6, 10"})
+    void restoringFromSnapshotsGivesTheSameStateAsRunningWithoutARestart(long seed, int format) throws IOException {
         RandomChanges changes = new RandomChanges(seed);
         Set<Class<?>> acceptedChangeTypes = new HashSet<>();
-        ReplicatedState stateWithoutRestarts = ReplicatedState.EMPTY;
-        ReplicatedState stateWithRestarts = ReplicatedState.EMPTY;
+        ReplicatedState stateWithoutRestarts = new HousekeepingChange.ActivateFormat(format)
+                .applyTo(ReplicatedState.EMPTY)
+                .state();
+        ReplicatedState stateWithRestarts = stateWithoutRestarts;
         for (int round = 0; round < 25; round++) {
             for (Change change : changes.oneOfEachKind()) {
                 Optional<ValidatedChange> validatedChange = tryValidate(change, stateWithoutRestarts);

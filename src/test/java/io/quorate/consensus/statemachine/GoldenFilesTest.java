@@ -48,7 +48,7 @@ class GoldenFilesTest {
     void everyChangeEncodesAsInTheGoldenFile() throws IOException {
         List<String> currentEncodings = new ArrayList<>();
         for (Change change : StateCodecTest.examples()) {
-            currentEncodings.add(toText(StateCodec.encode(change)));
+            currentEncodings.add(toText(StateCodec.encode(change, Formats.V1)));
         }
         assertThat(currentEncodings).isEqualTo(readGoldenFile("changes.txt"));
     }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -38,7 +39,8 @@ class JobRegistryTest {
                 .map(id -> JobCluster.planned(id, id, DB1, STEPS, List.of()))
                 .toList();
         JobRequest request = JobRequest.of(JobKind.ROLLING_RESTART, clusterIds, Map.of());
-        return new JobChange.CreateJob(new Job(0, request, "dba", "", NOW, initial, "", NOW, clusters));
+        return new JobChange.CreateJob(
+                new Job(0, request, "dba", "", NOW, initial, "", NOW, clusters, Optional.empty(), Optional.empty()));
     }
 
     private static List<String> clusterIds(int count) {

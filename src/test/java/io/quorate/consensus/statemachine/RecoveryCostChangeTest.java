@@ -127,7 +127,10 @@ class RecoveryCostChangeTest {
         register(RecoveryKind.PRIMARY, 1);
         apply(new MarkHooksPending("uid"));
         apply(new ResolveRecovery(
-                "uid", result(true, true, Optional.empty()).awaiting(AwaitedEvidence.ABLE_TO_COMMIT), NOW));
+                "uid",
+                result(true, true, Optional.empty())
+                        .withBlockedCommits("it waits for a replica", AwaitedEvidence.ABLE_TO_COMMIT),
+                NOW));
         apply(new CompleteHooks("uid", List.of("a hook has failed")));
 
         assertThat(apply(new ConfirmCommits("uid", NOW))).isFalse();

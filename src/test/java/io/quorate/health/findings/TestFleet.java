@@ -173,7 +173,7 @@ public final class TestFleet {
         new PastRecoveries(log).complete(uid, "db2");
         apply(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "shop"));
         apply(new MetadataChange.BeginDowntime(
-                new Downtime(key("db1"), "node1", Downtime.LOST_IN_RECOVERY, now, now.plusSeconds(86_400))));
+                Downtime.lostInRecovery(key("db1"), "node1", now, now.plusSeconds(86_400))));
         observe("db2 primary writable gtid=1-905\n+ db3 read-only gtid=1-905");
         observe("db1 refused failing=25s");
         return uid;

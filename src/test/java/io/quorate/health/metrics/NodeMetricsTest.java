@@ -207,12 +207,8 @@ class NodeMetricsTest {
     private String failOverFromDb1ToDb2() {
         node.log.propose(new RecoveryChange.MigrateServerStatuses(TestNode.NOW));
         String recoveryUid = new PastRecoveries(node.log).addCompleted("db1", "db2");
-        node.log.propose(new MetadataChange.BeginDowntime(new Downtime(
-                SampleServers.key("db1"),
-                "node1",
-                Downtime.LOST_IN_RECOVERY,
-                TestNode.NOW,
-                TestNode.NOW.plusSeconds(60))));
+        node.log.propose(new MetadataChange.BeginDowntime(Downtime.lostInRecovery(
+                SampleServers.key("db1"), "node1", TestNode.NOW, TestNode.NOW.plusSeconds(60))));
         publishUnanalyzed(
                 node.readModel,
                 SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", ""))));

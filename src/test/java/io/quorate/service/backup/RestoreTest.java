@@ -11,10 +11,13 @@ import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.DiscardChange;
 import io.quorate.consensus.statemachine.FleetChange;
+import io.quorate.consensus.statemachine.Formats;
+import io.quorate.consensus.statemachine.HousekeepingChange;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.KeyValueChange;
 import io.quorate.consensus.statemachine.KeyValues;
 import io.quorate.consensus.statemachine.MetadataChange;
+import io.quorate.consensus.statemachine.RecordChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.RegistrationChange;
 import io.quorate.consensus.statemachine.RestoreRecoveries;
@@ -30,8 +33,11 @@ import io.quorate.model.Discard;
 import io.quorate.model.Downtime;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.JobRef;
+import io.quorate.model.Maintenance;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.RecordEntry;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -48,6 +54,9 @@ import io.quorate.model.jobs.JobState;
 import io.quorate.model.jobs.JobStep;
 import io.quorate.service.Rejected;
 import io.quorate.service.api.v2.RestoreDocument;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -158,8 +167,7 @@ class RestoreTest {
                 originalLog,
                 new RecoveryChange.RecordSteps(uid, List.of(new RecoveryChange.RecordSteps.Step(NOW, "promoted"))),
                 new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""),
-                new MetadataChange.BeginDowntime(
-                        new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, LATER)));
+                new MetadataChange.BeginDowntime(Downtime.lostInRecovery(key("db1"), "quorate", NOW, LATER)));
     }
 
     @Test
@@ -313,7 +321,18 @@ class RestoreTest {
         JobRequest request = JobRequest.of(JobKind.TAKEOVER, List.of("c-1"), Map.of());
         apply(
                 originalLog,
-                new JobChange.CreateJob(new Job(0, request, "", "", NOW, JobState.RUNNING, "", NOW, List.of(work))));
+                new JobChange.CreateJob(new Job(
+                        0,
+                        request,
+                        "",
+                        "",
+                        NOW,
+                        JobState.RUNNING,
+                        "",
+                        NOW,
+                        List.of(work),
+                        Optional.empty(),
+                        Optional.empty())));
 
         assertThat(restore(/* replaceExisting= */ true).warnings()).anyMatch(warning -> warning.contains("job 1 "));
         assertThat(restoredLog.state().jobs()).isEmpty();
@@ -344,6 +363,34 @@ class RestoreTest {
 
     private Map<String, String> restoredTags(String host) {
         return restoredLog.state().tagsOf(key(host));
+    }
+
+    @Test
+    void aBackupFileRestoresAnEntryWhoseTagShowsOnlyAPartOfIt() throws IOException {
+        GtidSet lost = GtidSet.parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:6-7");
+        RecordEntry reused = new RecordEntry.ReusedGtids(Optional.of(lost), new TreeMap<>(Map.of(key("db2"), lost)));
+        apply(
+                originalLog,
+                new HousekeepingChange.ActivateFormat(Formats.CURRENT),
+                new RecordChange.PutEntry(key("db1"), Optional.empty(), reused));
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        Backup.of(originalLog.state(), NOW).writeTo(file);
+
+        restoreInto(restoredLog).run(Backup.read(new ByteArrayInputStream(file.toByteArray())), false);
+
+        assertThat(restoredLog.state().recordOf(key("db1")).entries()).containsExactly(reused);
+    }
+
+    @Test
+    void theLockOfAnOperationIsNotRestored() {
+        apply(
+                originalLog,
+                new MetadataChange.LockServers(
+                        keys("db1"), "n1", "move" + Maintenance.LOCK_MARK, NOW, NOW.plusSeconds(30)));
+
+        restore(/* replaceExisting= */ false);
+
+        assertThat(restoredLog.state().metadata().maintenances()).containsOnlyKeys(key("db3"));
     }
 
     @Test
@@ -419,11 +466,10 @@ class RestoreTest {
     @Test
     void theDowntimeOfAJobIsNeitherRestoredNorRemovedNorOverwritten() {
         String reason = "job 7 (rolling-restart) on shop";
-        apply(originalLog, new MetadataChange.BeginDowntime(new Downtime(key("db2"), "quorate", reason, NOW, LATER)));
+        JobRef job = new JobRef(7, "shop");
+        apply(originalLog, new MetadataChange.BeginDowntime(Downtime.ofJob(key("db2"), job, reason, NOW, LATER)));
         for (String host : List.of("db1", "db3")) {
-            apply(
-                    restoredLog,
-                    new MetadataChange.BeginDowntime(new Downtime(key(host), "quorate", reason, NOW, LATER)));
+            apply(restoredLog, new MetadataChange.BeginDowntime(Downtime.ofJob(key(host), job, reason, NOW, LATER)));
         }
         Map<InstanceKey, Downtime> before = restoredLog.state().metadata().downtimes();
 

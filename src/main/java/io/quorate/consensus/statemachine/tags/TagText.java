@@ -173,7 +173,7 @@ public final class TagText {
                 yield new WritesToRestore(
                         Long.parseLong(parts.group(1)), Instant.parse(parts.group(2)), parts.group(3) != null);
             }
-            case "restart-pending" -> new PendingRestart(text);
+            case "restart-pending" -> new PendingRestart(text, MarkText.jobOfLabel(text));
             case RepairProgress.TAG -> {
                 Matcher parts = match(REPAIR, text);
                 yield new RepairProgress(

@@ -13,6 +13,7 @@ import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.model.Member;
 import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobCluster;
@@ -139,7 +140,11 @@ public final class JobPlanning {
                 cluster.alias(),
                 cluster.primary().key(),
                 plan.steps(),
-                warnings.stream().map(JobCluster::keyOf).distinct().sorted().toList());
+                warnings.stream()
+                        .map(FindingKey::of)
+                        .distinct()
+                        .sorted(Comparator.comparing(FindingKey::toString))
+                        .toList());
         List<String> notes = new ArrayList<>(plan.notes());
         warnings.forEach(warning -> notes.add("the job will accept the warning " + StepCheck.describe(warning)));
         List<String> obstacles = new ArrayList<>(plan.obstacles());

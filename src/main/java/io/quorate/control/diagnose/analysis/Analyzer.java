@@ -164,7 +164,7 @@ public final class Analyzer {
                 && facts.replicaCounts().count() > 0;
         return annotations
                         .maintenance()
-                        .filter(lock -> lock.isActiveAt(facts.now()) && lock.isLockAt(facts.now()))
+                        .filter(lock -> lock.isActiveAt(facts.now()) && lock.isLock())
                         .isPresent()
                 && !isLostPrimary;
     }

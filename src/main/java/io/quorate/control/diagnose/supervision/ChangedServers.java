@@ -59,7 +59,7 @@ final class ChangedServers {
     /** For a new leader. An operation of the previous one may have changed its servers, and could not unlock them. */
     void probeLocked(ReplicatedState state, Instant now) {
         Set<InstanceKey> locked = state.metadata().maintenances().values().stream()
-                .filter(maintenance -> maintenance.isLockAt(now))
+                .filter(Maintenance::isLock)
                 .map(Maintenance::key)
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!locked.isEmpty()) {

@@ -229,7 +229,7 @@ class AutomaticRejoinTest {
         assertThat(requestedOperations).isEmpty();
         assertThat(timeline()).isEmpty();
         log.propose(new MetadataChange.BeginDowntime(
-                new Downtime(Topologies.key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, now, now.plusSeconds(60))));
+                Downtime.lostInRecovery(Topologies.key("db1"), "quorate", now, now.plusSeconds(60))));
         observe("db1");
         assertThat(requestedOperations).hasSize(1);
     }

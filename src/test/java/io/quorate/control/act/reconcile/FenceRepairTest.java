@@ -199,7 +199,7 @@ class FenceRepairTest {
     void endsTheFenceAndDowntimeIfAnOperatorReinstatesTheOldPrimary() {
         pastRecoveries.addCompleted("db1", "db2");
         log.propose(new MetadataChange.BeginDowntime(
-                new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(3600))));
+                Downtime.lostInRecovery(key("db1"), "quorate", NOW, NOW.plusSeconds(3600))));
         probe("db2", DB1_READ_ONLY);
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
         assertThat(state("db1")).isEqualTo(State.RELEASED);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +85,14 @@ class HousekeepingTest {
     }
 
     private static Change downtimeOfDb2(String reason) {
-        return new MetadataChange.BeginDowntime(new Downtime(DB2, "me", reason, NOW, NOW.plus(Duration.ofDays(365))));
+        return new MetadataChange.BeginDowntime(new Downtime(
+                DB2,
+                "me",
+                reason,
+                NOW,
+                NOW.plus(Duration.ofDays(365)),
+                reason.equals(Downtime.LOST_IN_RECOVERY),
+                Optional.empty()));
     }
 
     private static ReplicatedState stateWith(Change... changes) {

@@ -11,6 +11,7 @@ import io.quorate.control.observe.readmodel.ClusterView;
 import io.quorate.control.observe.readmodel.LeftBehindServers;
 import io.quorate.control.observe.readmodel.ReadModel;
 import io.quorate.model.Member;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.jobs.DrillSchedule;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobPreview;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,10 +110,13 @@ public final class DrillScheduler {
         }
         if (!preview.work().get(0).acceptedFindings().isEmpty()) {
             return Outcome.refused("the cluster has warnings, which only an operator may accept: "
-                    + String.join(", ", preview.work().get(0).acceptedFindings()));
+                    + preview.work().get(0).acceptedFindings().stream()
+                            .map(FindingKey::toString)
+                            .collect(Collectors.joining(", ")));
         }
         JobChange create = new JobChange.CreateJob(
-                preview.toJob("", drill.requestId(), services.tasks().instant()));
+                preview.toJob("", drill.requestId(), services.tasks().instant())
+                        .withOrigin(Optional.empty(), Optional.of(drill.at())));
         return services.tasks().await(services.log().propose(create));
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingCode;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobRequest;
@@ -98,7 +99,7 @@ public final class StepCheck {
         return finding.severity() == FindingSeverity.WARNING
                 && !isOutOfService
                 && !finding.isSilenced()
-                && !work.acceptedFindings().contains(JobCluster.keyOf(finding));
+                && !work.acceptedFindings().contains(FindingKey.of(finding));
     }
 
     private static Verdict checkSpares(

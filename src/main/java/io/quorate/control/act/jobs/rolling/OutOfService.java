@@ -9,6 +9,7 @@ import io.quorate.consensus.statemachine.ServerMetadata;
 import io.quorate.control.act.jobs.JobContext;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.JobRef;
 import io.quorate.model.RecordEntry.PendingRestart;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,11 +23,13 @@ import java.util.Optional;
 final class OutOfService {
 
     private final JobContext context;
-    private final String reason;
+    private final JobRef work;
+    private final String label;
 
     OutOfService(JobContext context) {
         this.context = context;
-        this.reason = context.job().labelOn(context.work());
+        this.work = context.job().refOn(context.work());
+        this.label = context.job().labelOn(context.work());
     }
 
     private ServerMetadata metadata() {
@@ -35,26 +38,25 @@ final class OutOfService {
 
     void tag(InstanceKey server) throws StepFailed {
         if (!taggedServers().contains(server)) {
-            store(RecordChange.put(server, metadata().recordOf(server), new PendingRestart(reason)));
+            store(RecordChange.put(server, metadata().recordOf(server), pendingRestart()));
         }
     }
 
     List<InstanceKey> taggedServers() {
         return context.services().log().state().taggedServers().stream()
-                .filter(server -> metadata().recordOf(server).entries().contains(new PendingRestart(reason)))
+                .filter(server -> metadata().recordOf(server).entries().contains(pendingRestart()))
                 .toList();
     }
 
     void removeTags() {
-        taggedServers().forEach(server -> context.commit(new RemoveEntry(server, new PendingRestart(reason))));
+        taggedServers().forEach(server -> context.commit(new RemoveEntry(server, pendingRestart())));
     }
 
     /** Begins or extends the job's downtime. It expires by itself if no leader continues the job. */
     void beginDowntime(InstanceKey server, Duration duration) throws StepFailed {
         Instant now = context.services().tasks().instant();
         if (!hasOtherDowntime(server)) {
-            store(new MetadataChange.BeginDowntime(
-                    new Downtime(server, Downtime.JOB_OWNER, reason, now, now.plus(duration))));
+            store(new MetadataChange.BeginDowntime(Downtime.ofJob(server, work, label, now, now.plus(duration))));
         }
     }
 
@@ -86,6 +88,10 @@ final class OutOfService {
     }
 
     private boolean isOwn(Downtime downtime) {
-        return downtime.isSetByJob() && downtime.reason().equals(reason);
+        return downtime.job().equals(Optional.of(work));
+    }
+
+    private PendingRestart pendingRestart() {
+        return new PendingRestart(label, Optional.of(work));
     }
 }

@@ -148,7 +148,8 @@ public final class RollingRestart implements JobDefinition {
         }
         if (finding.is(FindingCode.DURABILITY_AT_RISK)) {
             // This warning moves with the acknowledging role, which the job hands from server to server.
-            return work.acceptedFindings().stream().anyMatch(accepted -> accepted.startsWith(finding.code()));
+            return work.acceptedFindings().stream()
+                    .anyMatch(accepted -> accepted.code().equals(finding.code()));
         }
         return isServerMissing
                 && (finding.is(FindingCode.FAILOVER_NOT_READY)

@@ -177,7 +177,7 @@ public final class PromotionChanges {
         Instant endsAt = now.plus(policy.lostServers().downtime());
         return lostServers.stream()
                 .<Change>map(key -> new BeginDowntime(
-                        new Downtime(key, policy.lostServers().owner(), Downtime.LOST_IN_RECOVERY, now, endsAt)))
+                        Downtime.lostInRecovery(key, policy.lostServers().owner(), now, endsAt)))
                 .toList();
     }
 

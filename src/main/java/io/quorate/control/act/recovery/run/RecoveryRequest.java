@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.control.act.recovery.plan.DesignatedSuccessor;
 import io.quorate.control.diagnose.analysis.DiagnosisCode;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -33,10 +32,6 @@ public record RecoveryRequest(
         boolean skipsHooks,
         Optional<RecoveryRecord> predecessor) {
 
-    // The log format has no fields for an operator's options, so they are stored as evidence. Do not reword these.
-    private static final String FORCED = "requested by an operator";
-    private static final String SKIPS_HOOKS = "requested without hooks";
-
     public static RecoveryRequest automatic(
             String uid, FailureSummary failure, Optional<RecoveryKind> kind, Topology topology) {
         return new RecoveryRequest(uid, failure, kind, topology, false, Optional.empty(), false, Optional.empty());
@@ -49,17 +44,11 @@ public record RecoveryRequest(
             Topology topology,
             Optional<InstanceKey> designatedSuccessor,
             boolean skipsHooks) {
-        List<String> evidence = new ArrayList<>(failure.evidence());
-        if (kind != RecoveryKind.TAKEOVER) {
-            evidence.add(FORCED);
-            designatedSuccessor.ifPresent(successor -> evidence.add(DesignatedSuccessor.toEvidence(successor)));
-            if (skipsHooks) {
-                evidence.add(SKIPS_HOOKS);
-            }
-        }
         return new RecoveryRequest(
                 uid,
-                failure.withEvidence(evidence),
+                kind == RecoveryKind.TAKEOVER
+                        ? failure
+                        : withOptions(failure, new FailureSummary.Options(designatedSuccessor, skipsHooks)),
                 Optional.of(kind),
                 topology,
                 true,
@@ -68,12 +57,23 @@ public record RecoveryRequest(
                 Optional.empty());
     }
 
+    /** Before log format 10, only these lines of evidence are stored. */
+    private static FailureSummary withOptions(FailureSummary failure, FailureSummary.Options options) {
+        List<String> evidence = new ArrayList<>(failure.evidence());
+        evidence.add("requested by an operator");
+        options.successor().ifPresent(successor -> evidence.add("requested successor: " + successor.toUriAuthority()));
+        if (options.skipsHooks()) {
+            evidence.add("requested without hooks");
+        }
+        return failure.with(evidence, failure.trigger(), Optional.of(options));
+    }
+
     /**
      * A request that resumes an interrupted recovery, with the operator's options. If the interrupted recovery had
      * already chosen a successor, the request is forced, so that no switch or filter can leave the failover half done.
      */
     public static RecoveryRequest resuming(String uid, RecoveryRecord interruptedRecovery, Topology topology) {
-        List<String> evidence = interruptedRecovery.failure().evidence();
+        Optional<FailureSummary.Options> options = interruptedRecovery.failure().options();
         boolean hasChosenSuccessor = interruptedRecovery
                 .intent()
                 .flatMap(intent -> intent.successor())
@@ -83,9 +83,9 @@ public record RecoveryRequest(
                 interruptedRecovery.failure(),
                 Optional.of(interruptedRecovery.kind()),
                 topology,
-                hasChosenSuccessor || evidence.contains(FORCED),
-                DesignatedSuccessor.of(interruptedRecovery),
-                evidence.contains(SKIPS_HOOKS),
+                hasChosenSuccessor || options.isPresent(),
+                interruptedRecovery.designatedSuccessor(),
+                options.filter(FailureSummary.Options::skipsHooks).isPresent(),
                 Optional.of(interruptedRecovery));
     }
 
@@ -98,7 +98,9 @@ public record RecoveryRequest(
      * reachable but cannot write or refuses clients.
      */
     public boolean primaryMayBeRunning() {
-        return failure.commandHint().startsWith("force-") || primaryCannotWrite() || primaryRefusesClients();
+        return failure.trigger() == FailureSummary.Trigger.FORCED_FAILOVER
+                || primaryCannotWrite()
+                || primaryRefusesClients();
     }
 
     /**
@@ -107,7 +109,7 @@ public record RecoveryRequest(
      */
     public boolean primaryRefusesClients() {
         return failure.analysis().equals(DiagnosisCode.REFUSES_CLIENTS.apiName())
-                && !failure.commandHint().startsWith("force-");
+                && failure.trigger() != FailureSummary.Trigger.FORCED_FAILOVER;
     }
 
     /**

@@ -11,6 +11,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
 import io.quorate.model.findings.Finding;
 import io.quorate.model.findings.FindingAction;
+import io.quorate.model.findings.FindingKey;
 import io.quorate.model.findings.FindingSeverity;
 import io.quorate.model.jobs.JobCluster;
 import io.quorate.model.jobs.JobStep;
@@ -94,7 +95,8 @@ class StepCheckTest {
 
     @Test
     void onlyWarningsCanBeExpectedAcceptedOrSilenced() {
-        JobCluster accepting = workAfter(1).withAcceptedFindings(List.of("code:db3:3306"));
+        JobCluster accepting =
+                workAfter(1).withAcceptedFindings(List.of(new FindingKey("code", Optional.of(key("db3")))));
 
         assertThat(check(HEALTHY, workAfter(0), finding(FindingSeverity.WARNING, "db2", false)))
                 .isInstanceOf(Verdict.Refused.class);

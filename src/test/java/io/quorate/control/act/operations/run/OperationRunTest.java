@@ -142,7 +142,7 @@ class OperationRunTest {
     @Test
     void rejoinEndsALostInRecoveryDowntime() {
         log.propose(new MetadataChange.BeginDowntime(
-                new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
+                Downtime.lostInRecovery(key("db2"), "quorate", NOW, NOW.plusSeconds(60))));
         servers.server("db2").setThreadsRunning(true, true, /* running= */ false);
         assertThat(runToCompletion(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
         assertThat(log.state().metadata().downtimes()).isEmpty();

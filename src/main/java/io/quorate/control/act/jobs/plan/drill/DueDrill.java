@@ -6,6 +6,7 @@ import io.quorate.model.jobs.JobSchedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** One scheduled time of one cluster's drill. */
 public record DueDrill(String clusterId, Instant at) {
@@ -13,19 +14,13 @@ public record DueDrill(String clusterId, Instant at) {
     /** How long a cluster may wait for the drills of other clusters that have the same time. */
     private static final Duration QUEUE_WINDOW = Duration.ofHours(1);
 
-    private static final String REQUEST_PREFIX = "drill-schedule/";
-
     public static DueDrill latest(String clusterId, DrillSchedule schedule, Instant now) {
         return new DueDrill(clusterId, schedule.latestAt(now));
     }
 
-    /** Stored with the job, so that the next leader does not repeat the drill. */
+    /** Before log format 10, the scheduled time is stored only in this ID. */
     public String requestId() {
-        return prefixOfTime() + clusterId;
-    }
-
-    private String prefixOfTime() {
-        return REQUEST_PREFIX + at + "/";
+        return "drill-schedule/" + at + "/" + clusterId;
     }
 
     /**
@@ -36,13 +31,15 @@ public record DueDrill(String clusterId, Instant at) {
         if (now.isAfter(at.plus(QUEUE_WINDOW))) {
             return false;
         }
-        String prefix = prefixOfTime();
-        List<Job> started =
-                jobs.stream().filter(job -> job.requestId().startsWith(prefix)).toList();
+
+        List<Job> started = jobs.stream()
+                .filter(job -> job.scheduledFor().equals(Optional.of(at)))
+                .toList();
         if (started.isEmpty()) {
             return !now.isAfter(at.plus(JobSchedule.DEFAULT_WINDOW));
         }
         return started.stream()
-                .allMatch(job -> job.state().hasEnded() && !job.requestId().equals(requestId()));
+                .allMatch(
+                        job -> job.state().hasEnded() && job.cluster(clusterId).isEmpty());
     }
 }

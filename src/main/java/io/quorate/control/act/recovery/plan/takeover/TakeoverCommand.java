@@ -74,6 +74,8 @@ public sealed interface TakeoverCommand {
                 true,
                 false,
                 currentTopology.replicasOf(primary).stream().map(Member::key).toList(),
-                command());
+                command(),
+                this instanceof Graceful ? FailureSummary.Trigger.TAKEOVER : FailureSummary.Trigger.FORCED_FAILOVER,
+                Optional.empty());
     }
 }

@@ -216,7 +216,7 @@ public final class RecoveryRunner {
 
     /** A planned takeover or a forced failover. */
     private static boolean isOperatorCommand(RecoveryRequest request) {
-        return !request.failure().commandHint().isEmpty()
+        return request.failure().trigger() != FailureSummary.Trigger.DIAGNOSIS
                 && request.predecessor().isEmpty();
     }
 

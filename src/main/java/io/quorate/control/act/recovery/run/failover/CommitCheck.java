@@ -12,8 +12,8 @@ import io.quorate.model.Blockage;
 import io.quorate.model.DurabilityPolicy;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSync;
-import io.quorate.model.WriteOutage;
 import io.quorate.model.health.SemiSyncVerdict;
 import java.time.Duration;
 import java.util.Optional;
@@ -95,7 +95,7 @@ final class CommitCheck {
     }
 
     private String cannotCommitMessage(String reason) {
-        return primary + WriteOutage.CANNOT_COMMIT + reason;
+        return primary + RecoveryRecord.Result.CANNOT_COMMIT + reason;
     }
 
     private String describeResumption() {

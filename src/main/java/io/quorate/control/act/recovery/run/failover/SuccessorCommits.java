@@ -111,8 +111,9 @@ final class SuccessorCommits {
                 .isPresent();
         return problems.isEmpty()
                 ? result
-                : result.withFailure(problems)
-                        .awaiting(wasBlocked ? AwaitedEvidence.FIRST_COMMIT : AwaitedEvidence.ABLE_TO_COMMIT);
+                : result.withBlockedCommits(
+                        problems.getFirst(),
+                        wasBlocked ? AwaitedEvidence.FIRST_COMMIT : AwaitedEvidence.ABLE_TO_COMMIT);
     }
 
     boolean mayUseSemiSync() {

@@ -6,6 +6,7 @@ import io.quorate.adapters.hooks.HookResult;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.hooks.HookPoint;
 import io.quorate.consensus.statemachine.RecoveryChange;
+import io.quorate.consensus.statemachine.tags.MarkText;
 import io.quorate.control.act.operations.run.FakeServers;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
 import io.quorate.control.act.recovery.run.Incident;
@@ -92,7 +93,9 @@ class InterruptedRecoveriesTest {
                 true,
                 false,
                 List.of(DB2, DB3),
-                command);
+                command,
+                MarkText.trigger(command),
+                Optional.empty());
     }
 
     private void registerRecovery(long epoch) {
