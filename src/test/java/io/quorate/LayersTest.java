@@ -1,5 +1,8 @@
 package io.quorate;
 
+import com.tngtech.archunit.core.domain.JavaModifier;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -192,13 +195,15 @@ class LayersTest {
                         || access.getTargetOwner().isEquivalentTo(MetadataChange.DeleteTag.class));
     }
 
+    /** The compiler demands a permit from every caller that clears {@code read_only} or {@code super_read_only}. */
     @Test
-    void onlyTheWriteGateMakesAServerWritable() {
-        assertThat(classes.stream().flatMap(type -> type.getAccessesFromSelf().stream()))
-                .filteredOn(access -> access.getName().equals("makeWritable")
-                        && access.getTargetOwner().isAssignableTo(ServerWriter.class))
-                .isNotEmpty()
-                .allMatch(access -> access.getOriginOwner().isEquivalentTo(WriteGate.class));
+    void onlyTheWriteGateCanCreateAPermit() {
+        for (Class<?> permit : List.of(WritePermit.class, SuperReadOnlyPermit.class)) {
+            assertThat(classes.get(permit).getAllSubclasses()).singleElement().satisfies(type -> {
+                assertThat(type.reflect().getNestHost()).isEqualTo(WriteGate.class);
+                assertThat(type.getModifiers()).contains(JavaModifier.PRIVATE);
+            });
+        }
     }
 
     @Test

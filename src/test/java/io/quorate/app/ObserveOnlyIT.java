@@ -1,5 +1,6 @@
 package io.quorate.app;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -153,7 +154,7 @@ class ObserveOnlyIT {
                 .with(new MySqlSettings.Options(-1, true, true));
         try (ServerWriter gateway =
                 singleAccountGateways(settings, InstantSource.system()).forChanges(replica.key(), TestClaims.CLAIM)) {
-            assertThatThrownBy(() -> gateway.makeWritable(Duration.ofSeconds(30)))
+            assertThatThrownBy(() -> gateway.makeWritable(TestPermits.WRITE))
                     .hasMessageContaining("ObserveOnly");
             assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                     .hasMessageContaining("ObserveOnly");

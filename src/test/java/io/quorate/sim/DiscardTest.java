@@ -1,5 +1,7 @@
 package io.quorate.sim;
 
+import io.quorate.model.ClearedSuperReadOnly;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -258,8 +260,9 @@ class DiscardTest {
         });
     }
 
-    @Test
-    void superReadOnlyReturnsIfTheLeaderDiesDuringTheUndoAndTheRewindIsNotResumed() {
+    @ParameterizedTest
+@ValueSource(booleans = {false, true})
+void superReadOnlyReturnsIfTheLeaderDiesDuringTheUndoAndTheRewindIsNotResumed(boolean isBegunByLastRelease) {
         afterFailover(Flavor.MYSQL, "rewind", () -> {
             AtomicBoolean isInterrupted = new AtomicBoolean();
             sim.faults().beforeStatement(statement -> statement.text().startsWith("undo"), () -> {
@@ -276,10 +279,15 @@ class DiscardTest {
                     .propose(new RecoveryChange.SetRecoveriesDisabled(true))
                     .toCompletableFuture());
 
-            sim.sleep(LONGER_THAN_ANY_RETRY);
+            assertThat(sim.tags("db1")).containsKey(ClearedSuperReadOnly.TAG);
+if (isBegunByLastRelease) {
+sim.commit(new MetadataChange.DeleteTag(oldPrimary.key(), ClearedSuperReadOnly.TAG));
+}
 
-            assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG);
-            assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
+sim.sleep(LONGER_THAN_ANY_RETRY);
+
+assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG).doesNotContainKey(ClearedSuperReadOnly.TAG);
+assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
         });
     }
 

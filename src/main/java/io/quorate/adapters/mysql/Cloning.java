@@ -54,13 +54,13 @@ public interface Cloning {
     interface Writer extends Cloning {
 
         /** Installs the plugin if it is missing, and checks that Quorate's account has {@code BACKUP_ADMIN}. */
-        void prepareDonor() throws ServerException;
+        void prepareDonor(SuperReadOnlyPermit permit) throws ServerException;
 
-        /** Limits clones onto this server until it restarts. Installs the plugin if it is missing. */
+        /** Limits clones onto this server until it restarts. Needs {@link #prepareRecipient}. */
         void limitBandwidth(int mebibytesPerSecond) throws ServerException;
 
         /** Installs the plugin if it is missing. Deletes no data. */
-        void prepareRecipient() throws ServerException;
+        void prepareRecipient(SuperReadOnlyPermit permit) throws ServerException;
 
         /**
          * Deletes this server's data and clones the donor. Clears {@code super_read_only} first and leaves it off. The
@@ -72,6 +72,6 @@ public interface Cloning {
          * @return true if the server restarts automatically; false if it has shut down and an operator must start it
          * @throws ServerException also if the connection breaks for any reason
          */
-        boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException;
+        boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException;
     }
 }

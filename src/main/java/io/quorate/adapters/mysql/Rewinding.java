@@ -34,7 +34,7 @@ public interface Rewinding {
          * @return why nothing was changed; empty if the rows now have their earlier values
          * @throws ServerException if either all rows or none may have been changed
          */
-        Optional<Irreversible> undo(Reversal reversal) throws ServerException;
+        Optional<Irreversible> undo(Reversal reversal, SuperReadOnlyPermit permit) throws ServerException;
 
         /**
          * Deletes all binary logs and the GTID set that they record. No transaction can commit between the check of that set

@@ -99,8 +99,11 @@ public interface ServerWriter extends ServerGateway {
      */
     void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
 
-    /** Clears {@code super_read_only} and then {@code read_only}. {@code LayersTest} allows only {@code WriteGate} to call this. */
-    void makeWritable(Duration lockWaitTimeout) throws ServerException;
+    /** Clears {@code super_read_only} and then {@code read_only}. */
+    void makeWritable(WritePermit permit) throws ServerException;
+
+    /** Sets {@code super_read_only} again, or MariaDB's {@code read_only = NO_LOCK_NO_ADMIN}. */
+    void restoreSuperReadOnly() throws ServerException;
 
     /**
      * Enables or disables the source side of semi-sync. Without the plugin, disabling does nothing and enabling fails.
@@ -127,7 +130,7 @@ public interface ServerWriter extends ServerGateway {
     void setSemiSyncReplica(boolean enabled) throws ServerException;
 
     /** Installs whichever of the two semi-sync plugins is missing. MariaDB has both built in. */
-    void loadSemiSyncPlugins() throws ServerException;
+    void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException;
 
     /**
      * Limits to {@link #SEMI_SYNC_STOP_WAIT} how long a semi-sync replica waits for a hung source when its I/O thread
@@ -148,7 +151,7 @@ public interface ServerWriter extends ServerGateway {
      * Sets these events to {@code DISABLE ON REPLICA}. {@code super_read_only} is cleared for the duration of the
      * change; {@code read_only} stays set.
      */
-    void disableEvents(List<ScheduledEvents.Name> events) throws ServerException;
+    void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException;
 
     /** Runs {@code KILL QUERY}, which keeps the connection open. An idle connection is not an error. */
     void killQuery(long connectionId) throws ServerException;

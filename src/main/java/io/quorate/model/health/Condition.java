@@ -1,5 +1,6 @@
 package io.quorate.model.health;
 
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
@@ -80,6 +81,7 @@ public enum Condition {
             LostCommits.class,
             IntactRestart.class,
             RelaxedSyncing.class,
+ClearedSuperReadOnly.class,
             PendingSemiSync.class,
             RepairProgress.class,
             OriginalNetTimeout.class,

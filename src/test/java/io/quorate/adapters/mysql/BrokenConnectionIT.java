@@ -161,7 +161,7 @@ class BrokenConnectionIT {
     }
 
     private void makeWritable() throws ServerException {
-        gateway.makeWritable(Duration.ofSeconds(30));
+        gateway.makeWritable(TestPermits.WRITE);
     }
 
     private void restartReadOnly() {

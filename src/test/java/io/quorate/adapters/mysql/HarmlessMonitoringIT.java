@@ -81,7 +81,7 @@ class HarmlessMonitoringIT {
         try (ServerWriter gateway = gateways.forChanges(server.key(), TestClaims.CLAIM)) {
             gateway.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
             assertThat(gateway.readStatus().isReadOnly()).isTrue();
-            gateway.makeWritable(Duration.ofSeconds(30));
+            gateway.makeWritable(TestPermits.WRITE);
         }
         assertThat(globalStatus("Aborted_connects")).isEqualTo(abortedConnectsBefore);
         assertThat(globalStatus("Connections") - connectionsBefore).isLessThan(12);

@@ -108,7 +108,7 @@ class WriterSessionsIT {
 
         void anEndedClaimSendsNothing() {
             try (ServerWriter writer = leader(4).forChanges(key, endedClaim())) {
-                assertThatThrownBy(() -> writer.makeWritable(Duration.ofSeconds(30)))
+                assertThatThrownBy(() -> writer.makeWritable(TestPermits.WRITE))
                         .isInstanceOfSatisfying(
                                 ServerException.class,
                                 e -> assertThat(e.isNotAdmitted()).isTrue());
@@ -156,7 +156,7 @@ class WriterSessionsIT {
                         if (isReadOnly) {
                             writer.setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
                         } else {
-                            writer.makeWritable(Duration.ofSeconds(30));
+                            writer.makeWritable(TestPermits.WRITE);
                         }
                         return true;
                     }))

@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 
 import io.quorate.adapters.mysql.MySqlFixture;
@@ -111,7 +112,7 @@ final class RealServerFixture implements ContractServerFixture {
         inserts.forEach(tasks::await);
         inserts.clear();
         onEachServer(gateway -> {
-            gateway.makeWritable(Duration.ofSeconds(30));
+            gateway.makeWritable(TestPermits.WRITE);
             gateway.stopReplication("", ReplicationThreads.BOTH);
             gateway.resetReplication("");
         });

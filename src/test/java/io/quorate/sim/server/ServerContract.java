@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.ReplicationThreads.BOTH;
 import static io.quorate.adapters.mysql.ReplicationThreads.IO;
 import static io.quorate.adapters.mysql.ReplicationThreads.SQL;
@@ -155,7 +156,7 @@ abstract class ServerContract {
         softly.assertThat(awaitOutcome(servers.insert(REPLICA_A_INDEX, 9))).isEqualTo(REJECTED);
         softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
-        replicaA.makeWritable(Duration.ofSeconds(30));
+        replicaA.makeWritable(TestPermits.WRITE);
 
         softly.assertThat(replicaA.readStatus().isReadOnly()
                         || replicaA.readStatus().isSuperReadOnly())
@@ -456,7 +457,7 @@ abstract class ServerContract {
 
     @Test
     void anErrantTransactionStopsReplicationOnlyOnMariaDbInStrictMode() throws ServerException {
-        replicaA.makeWritable(Duration.ofSeconds(30));
+        replicaA.makeWritable(TestPermits.WRITE);
         commit(REPLICA_A_INDEX, 9);
         softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
                 .isFalse();
@@ -475,7 +476,7 @@ abstract class ServerContract {
 
     @Test
     void aDuplicateRowStopsTheSqlThreadUntilTheTransactionIsSkipped() throws ServerException {
-        replicaA.makeWritable(Duration.ofSeconds(30));
+        replicaA.makeWritable(TestPermits.WRITE);
         commit(REPLICA_A_INDEX, 2);
         commit(PRIMARY_INDEX, 2);
         await(
@@ -507,7 +508,7 @@ abstract class ServerContract {
         if (isMariaDb()) {
             servers.disableGtidStrictMode(REPLICA_A_INDEX);
         }
-        replicaA.makeWritable(Duration.ofSeconds(30));
+        replicaA.makeWritable(TestPermits.WRITE);
         commit(REPLICA_A_INDEX, 8);
         commit(REPLICA_A_INDEX, 9);
         commit(PRIMARY_INDEX, 2);
@@ -688,7 +689,7 @@ abstract class ServerContract {
     void aHungServerExecutesAnAbandonedStatementWhenItResumes() throws ServerException {
         servers.hang(REPLICA_A_INDEX);
         CompletableFuture<Optional<ProbeFailure.Kind>> call =
-                servers.fork(() -> failureOf(() -> replicaA.makeWritable(Duration.ofSeconds(30))));
+                servers.fork(() -> failureOf(() -> replicaA.makeWritable(TestPermits.WRITE)));
         await(
                 "the statement to be sent",
                 () -> replicaA.replyWaitTime()
@@ -895,7 +896,7 @@ abstract class ServerContract {
         replica.stopReplication("", BOTH);
         replica.resetReplication("");
         replica.history().continueSequenceNumbers();
-        replica.makeWritable(Duration.ofSeconds(30));
+        replica.makeWritable(TestPermits.WRITE);
     }
 
     private void repoint(ServerWriter replica, int source) throws ServerException {

@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
@@ -79,7 +80,7 @@ public final class SimCloning implements Cloning.Writer {
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "CLONE INSTANCE FROM " + donor, server -> {
             Instance current = new ServerView(server).instance(Optional.empty());
             if (!current.serverUuid().equals(serverUuid)
@@ -145,12 +146,12 @@ public final class SimCloning implements Cloning.Writer {
     }
 
     @Override
-    public void prepareDonor() throws ServerException {
+    public void prepareDonor(SuperReadOnlyPermit permit) throws ServerException {
         connection.read(server -> true);
     }
 
     @Override
-    public void prepareRecipient() throws ServerException {
+    public void prepareRecipient(SuperReadOnlyPermit permit) throws ServerException {
         connection.read(server -> true);
     }
 

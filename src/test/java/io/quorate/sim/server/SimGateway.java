@@ -1,5 +1,7 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
@@ -20,6 +22,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
@@ -330,7 +333,12 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
-    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+    public void restoreSuperReadOnly() throws ServerException {
+setReadOnly(/* withSuper= */ true, Duration.ofSeconds(1));
+}
+
+@Override
+public void makeWritable(WritePermit permit) throws ServerException {
         connection.change(
                 Statement.Kind.MAKE_WRITABLE, "SET GLOBAL read_only = 0", server -> server.commits.makeWritable());
     }
@@ -374,11 +382,23 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
-    public void loadSemiSyncPlugins() throws ServerException {
+    public void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException {
+        boolean clears = connection.read(server -> server.commits.isSuperReadOnly && !server.commits.hasSemiSyncPlugins);
+        if (clears) {
+            connection.change(Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL super_read_only = 0", server -> {
+                if (permit.mayClear() instanceof Verdict.Objection objection) {
+                    throw server.error(0, objection.reason());
+                }
+                server.commits.isSuperReadOnly = false;
+            });
+        }
         connection.change(
                 Statement.Kind.SET_SEMI_SYNC,
                 "INSTALL PLUGIN rpl_semi_sync_*",
                 server -> server.commits.hasSemiSyncPlugins = true);
+        if (clears) {
+            restoreSuperReadOnly();
+        }
     }
 
     @Override
@@ -409,7 +429,7 @@ public final class SimGateway implements ServerWriter {
     }
 
     @Override
-    public void disableEvents(List<ScheduledEvents.Name> events) {
+    public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) {
         throw connection.unmodelledCall("disableEvents");
     }
 

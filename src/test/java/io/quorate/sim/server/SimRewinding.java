@@ -1,5 +1,6 @@
 package io.quorate.sim.server;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
@@ -84,7 +85,7 @@ record SimRewinding(Connection connection) implements Rewinding.Writer {
     }
 
     @Override
-    public Optional<Irreversible> undo(Reversal reversal) throws ServerException {
+    public Optional<Irreversible> undo(Reversal reversal, SuperReadOnlyPermit permit) throws ServerException {
         AtomicReference<Irreversible> obstacle = new AtomicReference<>();
         connection.change(Statement.Kind.CHANGE_HISTORY, "undo the errant rows", server -> {
             GtidSet retained = reversal.target().gtids();

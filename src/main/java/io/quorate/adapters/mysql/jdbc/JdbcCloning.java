@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.MySqlSettings;
@@ -73,14 +74,14 @@ final class JdbcCloning implements Cloning.Writer {
 
     /** Tests {@code BACKUP_ADMIN} by taking the backup lock that a clone needs. The lock does not block DML. */
     @Override
-    public void prepareDonor() throws ServerException {
+    public void prepareDonor(SuperReadOnlyPermit permit) throws ServerException {
         calls.call(session -> {
             session.queryAll(List.of(
                     "SET SESSION lock_wait_timeout = 5",
                     "LOCK INSTANCE FOR BACKUP",
                     "UNLOCK INSTANCE",
                     "SET SESSION lock_wait_timeout = DEFAULT"));
-            return installPlugin(session);
+            return installPlugin(session, permit);
         });
     }
 
@@ -97,10 +98,7 @@ final class JdbcCloning implements Cloning.Writer {
 
     @Override
     public void limitBandwidth(int mebibytesPerSecond) throws ServerException {
-        calls.call(session -> {
-            installPlugin(session);
-            return session.query("SET GLOBAL clone_max_data_bandwidth = " + mebibytesPerSecond);
-        });
+        calls.call(session -> session.query("SET GLOBAL clone_max_data_bandwidth = " + mebibytesPerSecond));
     }
 
     /** Empty if the query finds nothing and the account may be unable to see everything. */
@@ -119,44 +117,34 @@ final class JdbcCloning implements Cloning.Writer {
     }
 
     @Override
-    public void prepareRecipient() throws ServerException {
-        calls.call(JdbcCloning::installPlugin);
+    public void prepareRecipient(SuperReadOnlyPermit permit) throws ServerException {
+        calls.call(session -> installPlugin(session, permit));
     }
 
     /**
      * {@code INSTALL PLUGIN} writes to a table, so {@code super_read_only} is cleared temporarily. {@code read_only} is
      * unchanged.
      */
-    private static boolean installPlugin(Session session) throws SQLException {
+    private static boolean installPlugin(Session session, SuperReadOnlyPermit permit) throws SQLException {
         boolean isLoaded = !session.query(
                         "SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE'")
                 .isEmpty();
-        if (isLoaded) {
-            return true;
-        }
-        boolean isSuperReadOnly = session.query("SELECT @@global.super_read_only AS is_on").stream()
-                .anyMatch(row -> row.isYes("is_on"));
-        if (isSuperReadOnly) {
-            session.query("SET GLOBAL super_read_only = 0");
-        }
-        try {
-            session.query(Statements.INSTALL_CLONE);
-        } finally {
-            if (isSuperReadOnly) {
-                session.query("SET GLOBAL super_read_only = 1");
-            }
-        }
+        if (!isLoaded) {
+ SuperReadOnly.runWithout(session, permit, _ -> session.query(Statements.INSTALL_CLONE));
+}
         return true;
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
         return calls.call(session -> {
             JdbcChannelSettings.requireConfidential(session);
             requireUnchanged(session, serverUuid, executed);
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
-            session.query("SET GLOBAL super_read_only = 0");
+            if (SuperReadOnly.isOn(session)) {
+ SuperReadOnly.clear(session, permit, /* isMariaDb= */ false);
+}
             session.query(Statements.allowDonor(donor));
             try {
                 cloneWithAnyAccount(session, donor);

@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.Rewinding;
@@ -164,7 +165,7 @@ record JdbcRewinding(
 
     /** Only {@code read_only} stays on during the transaction, because {@code super_read_only} would refuse it. */
     @Override
-    public Optional<Irreversible> undo(Reversal reversal) throws ServerException {
+    public Optional<Irreversible> undo(Reversal reversal, SuperReadOnlyPermit permit) throws ServerException {
         BinlogTail tail;
         try {
             tail = readTail(
@@ -172,15 +173,16 @@ record JdbcRewinding(
         } catch (IrreversibleException e) {
             return Optional.of(e.obstacle());
         }
-        Optional<String> strictMode = calls.call(JdbcRewinding::readStrictReadOnly);
+        boolean isSuperReadOnly = calls.call(status::read).isSuperReadOnly();
+ boolean isMariaDb = calls.call(commands::isMariaDb);
         try {
             return calls.call(session -> {
                 try {
-                    boolean isMariaDb = commands.isMariaDb(session);
+                    
                     UndoTransaction transaction = new UndoTransaction(session, tail, isMariaDb);
-                    if (strictMode.isPresent()) {
-                        session.query(isMariaDb ? "SET GLOBAL read_only = 1" : "SET GLOBAL super_read_only = 0");
-                    }
+                    if (isSuperReadOnly) {
+ SuperReadOnly.clear(session, permit, isMariaDb);
+}
                     transaction.run(reversal.target().keylessBalance(), same -> isUnchanged(same, reversal));
                     return Optional.empty();
                 } catch (IrreversibleException e) {
@@ -189,18 +191,10 @@ record JdbcRewinding(
             });
         } finally {
             disconnect.run();
-            if (strictMode.isPresent()) {
-                calls.call(session -> session.query("SET GLOBAL " + strictMode.get()));
-            }
+            if (isSuperReadOnly) {
+ calls.call(session -> session.query(SuperReadOnly.restoreStatement(isMariaDb)));
+}
         }
-    }
-
-    /** The assignment that keeps even privileged accounts from writing; empty if the server does not have it. */
-    private static Optional<String> readStrictReadOnly(Session session) throws SQLException {
-        return session.query("SHOW GLOBAL VARIABLES WHERE variable_name IN ('read_only', 'super_read_only')").stream()
-                .map(row -> row.textOrEmpty("variable_name") + " = " + row.textOrEmpty("value"))
-                .filter(Set.of("super_read_only = ON", "read_only = NO_LOCK_NO_ADMIN")::contains)
-                .findFirst();
     }
 
     private boolean isUnchanged(Session session, Reversal reversal) throws SQLException {

@@ -1,5 +1,7 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationThreads;
@@ -154,16 +156,24 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     public void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException {
         Duration timeout = lockWaitTimeout.plus(GRACE_PERIOD);
         call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
-            commands.setReadOnly(connection, /* readOnly= */ true, withSuperReadOnly, lockWaitTimeout);
+            commands.setReadOnly(connection, withSuperReadOnly, lockWaitTimeout);
             return true;
         });
     }
 
     @Override
-    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+    public void restoreSuperReadOnly() throws ServerException {
+call(callTimeout, connection -> {
+SuperReadOnly.restore(connection, commands.isMariaDb(connection));
+return true;
+});
+}
+
+@Override
+public void makeWritable(WritePermit permit) throws ServerException {
         call(callTimeout, connection -> {
             knownProcess.requireUnchanged(connection);
-            commands.setReadOnly(connection, /* readOnly= */ false, /* withSuperReadOnly= */ false, lockWaitTimeout);
+            commands.makeWritable(connection, permit);
             return true;
         });
     }
@@ -209,9 +219,9 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public void loadSemiSyncPlugins() throws ServerException {
+    public void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException {
         call(callTimeout, connection -> {
-            SemiSyncPlugins.install(connection, script.reloadProfile(connection));
+            SemiSyncPlugins.install(connection, script.reloadProfile(connection), permit);
             return script.reloadProfile(connection);
         });
     }
@@ -240,10 +250,10 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
     }
 
     @Override
-    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+    public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException {
         call(
                 callTimeout,
-                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events));
+                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events, permit));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
@@ -78,7 +80,8 @@ public final class RecordingWriter implements ServerWriter {
         this.sourceNames = sourceNames;
         this.commands = new ReplicationCommands(
                 _ -> profile(/* hasSemiSync= */ true), "", _ -> ReplicationCommands.Protection.NONE);
-        this.executed = server.gtid().executed();
+        session.answer("@@global.super_read_only", Row.of("is_on", server.isSuperReadOnly() ? "1" : "0"));
+ this.executed = server.gtid().executed();
         this.channels = server.channels();
         this.applied = unknownCoordinates("the executed position of " + key);
     }
@@ -259,13 +262,18 @@ public final class RecordingWriter implements ServerWriter {
 
     @Override
     public void setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException {
-        run(() -> commands.setReadOnly(session, /* readOnly= */ true, withSuperReadOnly, lockWaitTimeout));
+        run(() -> commands.setReadOnly(session, withSuperReadOnly, lockWaitTimeout));
     }
 
     @Override
-    public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+    public void restoreSuperReadOnly() throws ServerException {
+run(() -> SuperReadOnly.restore(session, server.version().isMariaDb()));
+}
+
+@Override
+public void makeWritable(WritePermit permit) throws ServerException {
         run(() ->
-                commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ false, lockWaitTimeout));
+                commands.makeWritable(session, permit));
     }
 
     @Override
@@ -279,8 +287,8 @@ public final class RecordingWriter implements ServerWriter {
     }
 
     @Override
-    public void loadSemiSyncPlugins() throws ServerException {
-        run(() -> SemiSyncPlugins.install(session, profile(server.semiSync().isAvailable())));
+    public void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException {
+        run(() -> SemiSyncPlugins.install(session, profile(server.semiSync().isAvailable()), permit));
     }
 
     @Override
@@ -299,8 +307,8 @@ public final class RecordingWriter implements ServerWriter {
     }
 
     @Override
-    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
-        run(() -> commandsFor(events, "ENABLED").disable(events));
+    public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException {
+        run(() -> commandsFor(events, "ENABLED").disable(events, permit));
     }
 
     private ScheduledEventCommands commandsFor(List<ScheduledEvents.Name> events, String status) {
@@ -460,7 +468,7 @@ public final class RecordingWriter implements ServerWriter {
 
             // The real statements are made from the server's binary log.
             @Override
-            public Optional<Irreversible> undo(Reversal reversal) {
+            public Optional<Irreversible> undo(Reversal reversal, SuperReadOnlyPermit permit) {
                 session.query("BINLOG '<the earlier rows>'");
                 return Optional.empty();
             }

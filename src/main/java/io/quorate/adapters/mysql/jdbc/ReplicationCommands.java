@@ -1,5 +1,7 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import java.util.Objects;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
@@ -309,19 +311,23 @@ public final class ReplicationCommands {
     }
 
     /**
-     * Sets or clears {@code read_only}, and {@code super_read_only} with it. {@code super_read_only} implies
-     * {@code read_only}, so one statement sets both. When clearing, {@code super_read_only} goes first: some versions
-     * refuse to clear {@code read_only} alone, and others clear both.
+     * Sets {@code read_only}, and {@code super_read_only} if the server has it.
      *
      * <p>The timeout is enforced by the server. A statement that only the client abandons would keep waiting for its
      * locks, and could set the server read-only much later.
      */
-    void setReadOnly(Session session, boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
-            throws SQLException {
+    void setReadOnly(Session session, boolean withSuperReadOnly, Duration lockWaitTimeout) throws SQLException {
         ServerProfile profile = profiles.loadProfile(session);
-        boolean hasSuperReadOnly = profile.has("super_read_only");
         session.queryAll(Statements.of(profile.version())
-                .setReadOnly(readOnly, withSuperReadOnly, lockWaitTimeout, hasSuperReadOnly));
+                .setReadOnly(withSuperReadOnly && profile.has("super_read_only"), lockWaitTimeout));
+    }
+
+    /** {@code super_read_only} goes first: some versions refuse to clear {@code read_only} alone, and others clear both. */
+    void makeWritable(Session session, WritePermit permit) throws SQLException {
+        Objects.requireNonNull(permit);
+        session.queryAll(profiles.loadProfile(session).has("super_read_only")
+                ? List.of("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0")
+                : List.of("SET GLOBAL read_only = 0"));
     }
 
     /**

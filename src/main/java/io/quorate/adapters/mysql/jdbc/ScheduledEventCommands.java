@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.probe.EventReader;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.Cleanup;
@@ -74,23 +75,22 @@ final class ScheduledEventCommands {
     }
 
     /** See {@link io.quorate.adapters.mysql.ServerWriter#disableEvents}. */
-    boolean disable(List<Name> names) throws SQLException {
+    boolean disable(List<Name> names, SuperReadOnlyPermit permit) throws SQLException {
         List<Row> events =
                 filterEvents(session.query(EVENTS_QUERY), /* isEnabled= */ true, Set.copyOf(names)::contains);
-        if (events.isEmpty() || !profile.has("super_read_only") || !isOn("super_read_only")) {
+        if (events.isEmpty() || !profile.has("super_read_only") || !SuperReadOnly.isOn(session)) {
             return alter(events, disableClause);
         }
         if (!isOn("event_scheduler")) {
-            return disableDespiteSuperReadOnly(events);
+            return disableDespiteSuperReadOnly(events, permit);
         }
         // Stop the scheduler first, because clearing super_read_only would let the events run.
         session.query("SET GLOBAL event_scheduler = OFF");
-        return Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, _ -> disableDespiteSuperReadOnly(events));
+        return Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, _ -> disableDespiteSuperReadOnly(events, permit));
     }
 
-    private boolean disableDespiteSuperReadOnly(List<Row> events) throws SQLException {
-        session.query("SET GLOBAL super_read_only = 0");
-        return Cleanup.runWithCleanup(session, "SET GLOBAL super_read_only = 1", _ -> alter(events, disableClause));
+    private boolean disableDespiteSuperReadOnly(List<Row> events, SuperReadOnlyPermit permit) throws SQLException {
+ return SuperReadOnly.runWithout(session, permit, _ -> alter(events, disableClause));
     }
 
     private boolean isOn(String variable) throws SQLException {

@@ -1,8 +1,11 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.sql.Cleanup;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.Session;
+import io.quorate.adapters.mysql.sql.SessionRunner.SessionCallback;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,28 +16,25 @@ final class SemiSyncPlugins {
     private SemiSyncPlugins() {}
 
     /** The statement writes to a table, so {@code super_read_only} is cleared meanwhile. {@code read_only} stays set. */
-    static void install(Session session, ServerProfile profile) throws SQLException {
+    static void install(Session session, ServerProfile profile, SuperReadOnlyPermit permit) throws SQLException {
         List<String> plugins = missingPlugins(profile);
         if (plugins.isEmpty()) {
             return;
         }
-        boolean isSuperReadOnly = profile.has("super_read_only")
-                && session.query("SELECT @@global.super_read_only AS is_on").stream()
-                        .anyMatch(row -> row.isYes("is_on"));
-        // Fail rather than wait for a backup's lock.
-        session.query("SET SESSION lock_wait_timeout = 1");
-        try {
-            if (isSuperReadOnly) {
-                session.query(Statements.setGlobal("super_read_only", false));
-            }
+        SessionCallback<Boolean> install = _ -> {
+            // Fail rather than wait for a backup's lock.
+            session.query("SET SESSION lock_wait_timeout = 1");
+            try (Cleanup _ = new Cleanup(session, "SET SESSION lock_wait_timeout = DEFAULT")) {
             for (String plugin : plugins) {
                 session.query("INSTALL PLUGIN rpl_semi_sync_" + plugin + " SONAME 'semisync_" + plugin + ".so'");
             }
-        } finally {
-            session.query("SET SESSION lock_wait_timeout = DEFAULT");
-            if (isSuperReadOnly) {
-                session.query(Statements.setGlobal("super_read_only", true));
             }
+            return true;
+        };
+        if (profile.has("super_read_only")) {
+            SuperReadOnly.runWithout(session, permit, install);
+        } else {
+            install.run(session);
         }
     }
 

@@ -58,27 +58,18 @@ public final class Statements {
         return statements;
     }
 
-    List<String> setReadOnly(
-            boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout, boolean hasSuperReadOnly) {
+    List<String> setReadOnly(boolean withSuperReadOnly, Duration lockWaitTimeout) {
+        List<String> statements = new ArrayList<>();
+        statements.add("SET SESSION lock_wait_timeout = " + Math.max(1, lockWaitTimeout.toSeconds()));
         // Use one statement if possible: super_read_only implies read_only, and two statements could each wait for the
         // whole timeout.
-        boolean isSingleStatement = hasSuperReadOnly && withSuperReadOnly && version.isAtLeast(5, 7, 8);
-        List<String> statements = new ArrayList<>();
-        if (readOnly) {
-            statements.add("SET SESSION lock_wait_timeout = " + Math.max(1, lockWaitTimeout.toSeconds()));
+        if (!withSuperReadOnly || !version.isAtLeast(5, 7, 8)) {
+            statements.add("SET GLOBAL read_only = 1");
         }
-        if (hasSuperReadOnly && !readOnly) {
-            statements.add("SET GLOBAL super_read_only = 0");
-        }
-        if (!readOnly || !isSingleStatement) {
-            statements.add("SET GLOBAL read_only = " + (readOnly ? 1 : 0));
-        }
-        if (hasSuperReadOnly && readOnly && withSuperReadOnly) {
+        if (withSuperReadOnly) {
             statements.add("SET GLOBAL super_read_only = 1");
         }
-        if (readOnly) {
-            statements.add("SET SESSION lock_wait_timeout = DEFAULT");
-        }
+        statements.add("SET SESSION lock_wait_timeout = DEFAULT");
         return statements;
     }
 

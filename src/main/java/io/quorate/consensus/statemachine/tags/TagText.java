@@ -1,5 +1,6 @@
 package io.quorate.consensus.statemachine.tags;
 
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.IncompleteData;
@@ -82,6 +83,7 @@ public final class TagText {
                                 .map(InstanceKey::toUriAuthority)
                                 .collect(Collectors.joining(","));
             case LostCommits loss -> lowerCase(loss.certainty()) + ";recovery:" + loss.recoveryUid();
+            case ClearedSuperReadOnly cleared -> cleared.since().toString();
             case RelaxedSyncing(CommitSyncing original, Instant since) ->
                 "binlog:" + original.syncBinlog() + ";redo:" + original.flushRedoLog() + ";since:"
                         + since.toEpochMilli();
@@ -150,6 +152,7 @@ public final class TagText {
                 Matcher parts = match(LOST_COMMITS, text);
                 yield new LostCommits(constant(LostCommits.Certainty.class, parts.group(1)), parts.group(2));
             }
+            case ClearedSuperReadOnly.TAG -> new ClearedSuperReadOnly(Instant.parse(text));
             case RelaxedSyncing.TAG -> {
                 Matcher parts = match(SYNCING, text);
                 yield new RelaxedSyncing(

@@ -1,5 +1,8 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.TestPermits;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,21 +49,33 @@ class JdbcCloningTest {
     }
 
     @Test
+    void changesNothingUnlessTheGateLetsSuperReadOnlyBeCleared() {
+        session.withRows("SELECT @@global.super_read_only", Row.of("is_on", "1"));
+        SuperReadOnlyPermit permit = TestPermits.superReadOnly(Verdict.unknown("not stored"));
+
+        assertThatThrownBy(() -> cloning.prepareRecipient(permit)).isInstanceOf(ServerException.class);
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, EXECUTED, permit)).isInstanceOf(ServerException.class);
+        assertThat(sentStatements()).allMatch(statement -> statement.startsWith("SELECT"));
+    }
+
+    @Test
     void disablesSuperReadOnlyBeforeCloning() throws ServerException {
-        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED)).isTrue();
+        session.withRows("SELECT @@global.super_read_only", Row.of("is_on", "1"));
+        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED, TestPermits.CLEAR)).isTrue();
         assertThat(sentStatements())
                 .containsExactly(
                         "SELECT @@server_uuid AS uuid, @@global.gtid_executed AS executed",
-                        "SET GLOBAL super_read_only = 0",
+                        "SELECT @@global.super_read_only AS is_on",
+"SET GLOBAL super_read_only = 0",
                         "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
                         "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s' REQUIRE SSL");
     }
 
     @Test
     void changesNothingOnAnotherServerOrAfterACommit() {
-        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID.replace('3', '4'), EXECUTED))
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID.replace('3', '4'), EXECUTED, TestPermits.CLEAR))
                 .isInstanceOf(ServerException.class);
-        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, GtidSet.parse(UUID + ":1-4")))
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, GtidSet.parse(UUID + ":1-4"), TestPermits.CLEAR))
                 .isInstanceOf(ServerException.class);
         assertThat(sentStatements()).allMatch(statement -> statement.startsWith("SELECT"));
     }
@@ -68,19 +83,19 @@ class JdbcCloningTest {
     @Test
     void aCloneSucceedsWithoutARestartIfMysqldHasNoSupervisorProcess() throws ServerException {
         session.withError("CLONE", 3707);
-        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED)).isFalse();
+        assertThat(cloning.cloneFrom(DONOR, UUID, EXECUTED, TestPermits.CLEAR)).isFalse();
     }
 
     @Test
     void installsThePluginOnlyIfMissingAndRestoresSuperReadOnlyOnFailure() throws ServerException {
         session.withRows("SELECT @@global.super_read_only", Row.of("is_on", "1"))
                 .withError("INSTALL PLUGIN", 1126);
-        assertThatThrownBy(cloning::prepareRecipient).isInstanceOf(ServerException.class);
+        assertThatThrownBy(() -> cloning.prepareRecipient(TestPermits.CLEAR)).isInstanceOf(ServerException.class);
         assertThat(sentStatements()).last().isEqualTo("SET GLOBAL super_read_only = 1");
 
         session.withRows("SELECT 1 FROM information_schema.plugins", Row.of("1", "1"));
         int statementCountBefore = sentStatements().size();
-        cloning.prepareRecipient();
+        cloning.prepareRecipient(TestPermits.CLEAR);
         assertThat(sentStatements()).hasSize(statementCountBefore + 1);
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -215,7 +216,7 @@ class ReplicationCommandsIT {
     private static void assertSwitchesReadOnly(ServerWriter replica, ServerDistribution distribution)
             throws ServerException {
         boolean hasSuperReadOnly = !distribution.isMariaDb();
-        replica.makeWritable(Duration.ofSeconds(7));
+        replica.makeWritable(TestPermits.WRITE);
         assertThat(replica.readStatus().isReadOnly()).isFalse();
         assertThat(replica.readStatus().isSuperReadOnly()).isFalse();
         replica.setReadOnly(/* withSuperReadOnly= */ false, Duration.ofSeconds(7));

@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.jdbc;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -62,15 +63,15 @@ class ReplicationCommandsTest {
     @Test
     void setsReadOnlyWithOneStatementUnderALockWaitTimeout() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "read_only", "super_read_only");
-        commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.makeWritable(session, TestPermits.WRITE);
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.setReadOnly(session,  /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL super_read_only = 1",
                         "SET SESSION lock_wait_timeout = DEFAULT");
-        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
+        commands.setReadOnly(session,  /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
@@ -81,9 +82,9 @@ class ReplicationCommandsTest {
     @Test
     void omitsSuperReadOnlyOnMariaDb() throws SQLException {
         FakeSession session = FakeSession.of("11.4.5-MariaDB", "read_only");
-        commands.setReadOnly(session, /* readOnly= */ false, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.makeWritable(session, TestPermits.WRITE);
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL read_only = 0");
-        commands.setReadOnly(session, /* readOnly= */ true, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.setReadOnly(session,  /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",

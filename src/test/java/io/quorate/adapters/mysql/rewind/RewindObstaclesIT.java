@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.rewind;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -176,10 +177,10 @@ class RewindObstaclesIT {
         Map<String, List<String>> rows = server.checksums();
         run(script);
         Reversal first = (Reversal) server.assess(common);
-        assertThat(rewinding.undo(first)).isEmpty();
+        assertThat(rewinding.undo(first, TestPermits.CLEAR)).isEmpty();
 
         Reversal second = (Reversal) server.assess(common);
-        assertThat(rewinding.undo(second.withTarget(first.target()))).isEmpty();
+        assertThat(rewinding.undo(second.withTarget(first.target()), TestPermits.CLEAR)).isEmpty();
 
         assertThat(second.target().keylessBalance()).isNotEqualTo(first.target().keylessBalance());
         assertThat(server.checksums()).isEqualTo(rows);
@@ -423,7 +424,7 @@ class RewindObstaclesIT {
         run("SET GLOBAL read_only = 0; INSERT INTO plain VALUES (4, 4)");
         GtidSet executed = server.executed();
 
-        assertThat(rewinding.undo(reversal)).map(Irreversible::code).contains(Code.CHANGED);
+        assertThat(rewinding.undo(reversal, TestPermits.CLEAR)).map(Irreversible::code).contains(Code.CHANGED);
         assertThatThrownBy(() -> rewinding.resetBinaryLogs(reversal)).isInstanceOf(ServerException.class);
         assertThat(rewinding.restoreGtids(reversal.target())).isFalse();
 
@@ -441,10 +442,10 @@ class RewindObstaclesIT {
         Reversal reversal = (Reversal) server.assess(common);
         assertThat(reversal.isUndone()).isFalse();
 
-        assertThat(rewinding.undo(reversal)).isEmpty();
+        assertThat(rewinding.undo(reversal, TestPermits.CLEAR)).isEmpty();
         server.crash();
         assertThat(((Reversal) server.assess(common)).isUndone()).isTrue();
-        assertThat(rewinding.undo(reversal)).isEmpty();
+        assertThat(rewinding.undo(reversal, TestPermits.CLEAR)).isEmpty();
 
         rewinding.resetBinaryLogs(reversal);
         server.crash();

@@ -1,5 +1,6 @@
 package io.quorate.adapters.mysql.rewind;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.MySqlFixture;
@@ -111,7 +112,7 @@ final class RewoundServer implements AutoCloseable {
         if (!(result instanceof Reversal reversal)) {
             return Optional.of((Irreversible) result);
         }
-        Optional<Irreversible> obstacle = gateway.rewinding().undo(reversal);
+        Optional<Irreversible> obstacle = gateway.rewinding().undo(reversal, TestPermits.CLEAR);
         assertThat(column("SELECT @@global." + (isMariaDb() ? "read_only" : "super_read_only") + " + 0"))
                 .containsExactly("1");
         if (obstacle.isEmpty()) {

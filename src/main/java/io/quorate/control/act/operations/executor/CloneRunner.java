@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -57,9 +58,9 @@ final class CloneRunner {
         this.restartTimeout = restartTimeout;
     }
 
-    static void prepareDonor(Cloning.Writer cloning) throws StepFailure {
+    static void prepareDonor(Cloning.Writer cloning, SuperReadOnlyPermit permit) throws StepFailure {
         try {
-            cloning.prepareDonor();
+            cloning.prepareDonor(permit);
         } catch (ServerException e) {
             throw new StepFailure(messageWithRemedy(e));
         }
@@ -81,11 +82,11 @@ final class CloneRunner {
      *
      * @param gate admits the erasure, and returns the server as it has just been seen
      */
-    void cloneFrom(InstanceKey donor, Duration limit, Supplier<Checked<Instance>> gate)
+    void cloneFrom(InstanceKey donor, Duration limit, Supplier<Checked<Instance>> gate, SuperReadOnlyPermit permit)
             throws ServerException, StepFailure {
         Deadline deadline = tasks.deadline(limit);
         try {
-            cloning.prepareRecipient();
+            cloning.prepareRecipient(permit);
         } catch (ServerException e) {
             throw new StepFailure(messageWithRemedy(e));
         }
@@ -94,7 +95,7 @@ final class CloneRunner {
         String startFailure = "the clone did not start";
         try {
             if (!cloning.cloneFrom(
-                    donor, server.serverUuid(), server.gtid().executed().orElseThrow())) {
+                    donor, server.serverUuid(), server.gtid().executed().orElseThrow(), permit)) {
                 LOG.warn(
                         "{} has cloned {} and shut down, and no supervisor process restarts it; start"
                                 + " it within {} min",

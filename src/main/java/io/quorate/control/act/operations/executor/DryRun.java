@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.model.Verdict;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -146,6 +147,11 @@ final class DryRun implements ServerGateways, Eraser, RewindCalls.Journal, StepS
 
     @Override
     public void storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {}
+
+    @Override
+    public WriteGate.Journal superReadOnlyJournal() {
+        return _ -> Verdict.allowed();
+    }
 
     @Override
     public boolean storeNetTimeout(InstanceKey replica, long seconds) {

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Checked;
@@ -28,12 +29,12 @@ public record RewindCalls(ServerWriter server) {
         void recordUndo() throws StepFailure;
     }
 
-    void undoErrant(Journal journal, Supplier<Checked<Instance>> gate) throws ServerException, StepFailure {
+    void undoErrant(Journal journal, Supplier<Checked<Instance>> gate, SuperReadOnlyPermit permit) throws ServerException, StepFailure {
         Reversal reversal = journal.reversal();
         StepFailure.require(gate.get());
         Optional<Irreversible> obstacle = Optional.empty();
         try {
-            obstacle = server.rewinding().undo(reversal);
+            obstacle = server.rewinding().undo(reversal, permit);
         } finally {
             if (obstacle.isEmpty()) {
                 journal.onRowsMayHaveChanged();

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
@@ -106,8 +107,11 @@ final class StepCalls {
             case Step.SetSemiSync set -> connection.setSemiSyncReplica(set.enabled());
             case Correlate correlate -> correlate(correlate);
             case PasswordStep password -> new PasswordCalls(connection, connections, stateStore).run(password);
-            case RewindStep.UndoErrant _ ->
-                new RewindCalls(connection).undoErrant(context.eraser().rewind(), this::admitErasure);
+            case RewindStep.UndoErrant _ -> {
+ try (SuperReadOnlyPermit permit = permitFor(connection)) {
+ new RewindCalls(connection).undoErrant(context.eraser().rewind(), this::admitErasure, permit);
+ }
+ }
             case RewindStep.RestoreGtids restore -> new RewindCalls(connection).resume(restore.target());
             case BinlogStep binlog -> changeBinlog(binlog);
             case ChannelStep channel -> changeChannel(channel);
@@ -183,17 +187,29 @@ final class StepCalls {
         }
     }
 
-    private void changeSetting(SettingStep step) throws ServerException {
+    private void changeSetting(SettingStep step) throws ServerException, StepFailure {
         switch (step) {
             case SettingStep.ConfigureSemiSync configure -> connection.configureSemiSync(configure.settings());
             case SettingStep.SetEventsEnabled set when set.isEnabled() -> connection.enableEvents(set.events());
-            case SettingStep.SetEventsEnabled set -> connection.disableEvents(set.events());
+            case SettingStep.SetEventsEnabled set -> {
+ try (SuperReadOnlyPermit permit = permitFor(connection)) {
+ connection.disableEvents(set.events(), permit);
+ }
+ }
+ case SettingStep.RestoreSuperReadOnly _ -> {
+ if (!connection.readStatus().isReadOnly()) {
+ throw new StepFailure("it has been made writable");
+ }
+ connection.restoreSuperReadOnly();
+ }
             case SettingStep.Restart restart -> connection.lifecycle().restartIfStartedAt(restart.startTime());
             case SettingStep.SetSyncing set -> connection.setSyncing(set.syncing());
             case SettingStep.SetOfflineMode set -> connection.clients().setOfflineMode(set.isEnabled());
             case SettingStep.PrepareSemiSync prepare -> {
                 if (prepare.installsPlugins()) {
-                    connection.loadSemiSyncPlugins();
+                    try (SuperReadOnlyPermit permit = permitFor(connection)) {
+connection.loadSemiSyncPlugins(permit);
+}
                 }
                 connection.limitSemiSyncStopWait();
             }
@@ -203,16 +219,25 @@ final class StepCalls {
     private void copyData(CloneStep step) throws ServerException, StepFailure {
         switch (step) {
             case CloneStep.PrepareCloneDonor prepare ->
-                CloneRunner.prepareDonor(context.writers().to(prepare.donor()).cloning());
+                {
+ServerWriter donor = context.writers().to(prepare.donor());
+try (SuperReadOnlyPermit permit = permitFor(donor)) {
+CloneRunner.prepareDonor(donor.cloning(), permit);
+}
+}
             case CloneStep.RunCopyHooks _ -> context.eraser().runCopyHooks(StepFailure.require(admitErasure()));
             case CloneStep.CloneInstance clone ->
-                new CloneRunner(
+                {
+try (SuperReadOnlyPermit permit = permitFor(connection)) {
+new CloneRunner(
                                 connection,
                                 context.writers().openFence(step.key()),
                                 tasks,
                                 CloneRunner.RESTART_TIMEOUT,
                                 this::mayFenceAfterClone)
-                        .cloneFrom(clone.donor(), step.timeout(), this::admitErasure);
+                        .cloneFrom(clone.donor(), step.timeout(), this::admitErasure, permit);
+}
+}
         }
     }
 
@@ -348,7 +373,8 @@ final class StepCalls {
 
     private void setReadOnly(Step.SetReadOnly step) throws ServerException, StepFailure {
         if (!step.readOnly()) {
-            StepFailure.require(context.gate().open(connection, step.timeout(), context, this::askGuardAgain));
+            WriteGate.Context plan = new WriteGate.Context(context.connections()::to, tasks, context.plan());
+StepFailure.require(context.gate().open(connection, plan, this::askGuardAgain));
         } else if (step.isForced()) {
             ForcedReadOnly.set(
                     connection,
@@ -360,6 +386,10 @@ final class StepCalls {
         } else {
             connection.setReadOnly(step.superReadOnly(), step.timeout());
         }
+    }
+
+    private SuperReadOnlyPermit permitFor(ServerWriter server) throws ServerException {
+        return WriteGate.permitClearingSuperReadOnly(server, stateStore.superReadOnlyJournal(), this::askGuardAgain);
     }
 
     private void correlate(Correlate step) throws ServerException, StepFailure {

@@ -1,5 +1,6 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.model.Verdict;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
@@ -27,6 +28,10 @@ public interface StepStateStore {
     }
 
     default void markNetTimeoutRestored(InstanceKey replica) {}
+
+    default WriteGate.Journal superReadOnlyJournal() {
+        return _ -> Verdict.unknown("this plan has no store for step state");
+    }
 
     /** Durably records that the replica is about to skip a transaction. No probe may have seen the error yet. */
     default void storeSkippedError(InstanceKey replica, int errorNumber) throws StepFailure {}

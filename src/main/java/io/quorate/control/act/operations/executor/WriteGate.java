@@ -1,5 +1,11 @@
 package io.quorate.control.act.operations.executor;
 
+import java.util.function.Function;
+import io.quorate.control.act.operations.plan.Plan;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
+import io.quorate.adapters.mysql.ReplyTimeout;
+
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -17,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The only source of {@code read_only = 0}. It reads the servers just before the statement, and sends the statement only if it
- * has seen the {@link WriteRequirements} hold. An instance serves one plan.
+ * The only source of the permits that clear {@code read_only} or {@code super_read_only}. It reads the servers just before the
+ * statement, and makes a server writable only if it has seen the {@link WriteRequirements} hold. An instance serves one plan.
  */
 public final class WriteGate {
 
@@ -51,6 +57,39 @@ public final class WriteGate {
 
         Cause(String text) {
             this.text = text;
+        }
+    }
+
+    /** What the gate needs from the plan that it serves. */
+    public record Context(Function<InstanceKey, ServerGateway> servers, Tasks tasks, Plan plan) {}
+
+    /** Keeps the fact that a server is to get its {@code super_read_only} back, so that another leader can restore it. */
+    public interface Journal {
+        /** Allowed once the fact is committed. */
+        Verdict store(InstanceKey server);
+
+        default void remove(InstanceKey server) {}
+    }
+
+    private static final class Permit extends WritePermit {}
+
+    private static final class ClearingPermit extends SuperReadOnlyPermit {
+        private final Verdict verdict;
+        private final Runnable onClose;
+
+        private ClearingPermit(Verdict verdict, Runnable onClose) {
+            this.verdict = verdict;
+            this.onClose = onClose;
+        }
+
+        @Override
+        public Verdict mayClear() {
+            return verdict;
+        }
+
+        @Override
+        public void close() {
+            onClose.run();
         }
     }
 
@@ -101,7 +140,7 @@ public final class WriteGate {
      *
      * @param guard asked again after the readings, which can take seconds
      */
-    Verdict open(ServerWriter server, Duration timeout, ServerStepsRun.Context context, Supplier<Verdict> guard)
+    public Verdict open(ServerWriter server, Context context, Supplier<Verdict> guard)
             throws ServerException {
         for (int reading = 0; reading < MAX_READINGS; reading++) {
             Verdict readings = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
@@ -112,11 +151,44 @@ public final class WriteGate {
             }
             if (isOrderedByOperator || !validity.isExpired()) {
                 server.history().continueSequenceNumbers();
-                server.makeWritable(timeout);
+                server.makeWritable(new Permit());
                 return verdict;
             }
         }
         return remember(new Unknown(server.key(), "this node was held up after each reading"));
+    }
+
+    /**
+     * Lets one piece of work clear {@code super_read_only} alone. The permit allows that only if the journal has the fact, and
+     * {@code read_only} was seen set afterwards.
+     *
+     * @param guard asked after the commit, which can take seconds
+     */
+    public static SuperReadOnlyPermit permitClearingSuperReadOnly(
+            ServerGateway server, Journal journal, Supplier<Verdict> guard) throws ServerException {
+        Verdict isSet = checkBothSet(server);
+        if (!isSet.isAllowed()) {
+            return new ClearingPermit(isSet, () -> {});
+        }
+        Verdict isStored = journal.store(server.key()).and(guard);
+        return new ClearingPermit(
+                isStored.isAllowed() ? checkBothSet(server) : isStored, () -> removeIfRestored(server, journal));
+    }
+
+    private static Verdict checkBothSet(ServerGateway server) throws ServerException {
+        ReplicationStatus status = server.readStatus();
+        return Verdict.refusedIf(
+                !status.isReadOnly() || !status.isSuperReadOnly(), "the setting has changed since it was read");
+    }
+
+    private static void removeIfRestored(ServerGateway server, Journal journal) {
+        try {
+            if (checkBothSet(server).isAllowed()) {
+                journal.remove(server.key());
+            }
+        } catch (ServerException _) {
+            // The fact stays, and the reconciler acts on it.
+        }
     }
 
     private Verdict remember(Decision decision) {
@@ -129,7 +201,7 @@ public final class WriteGate {
         };
     }
 
-    private Decision decide(ServerGateway server, ServerStepsRun.Context context) {
+    private Decision decide(ServerGateway server, Context context) {
         WriteRequirements required = requirements.get().orElse(null);
         if (required == null) {
             return new Unknown(server.key(), "internal error: this work may make no server writable");
@@ -158,12 +230,12 @@ public final class WriteGate {
     }
 
     private static List<CompletableFuture<Decision>> checkOtherWriters(
-            InstanceKey server, WriteRequirements required, ServerStepsRun.Context context) {
+            InstanceKey server, WriteRequirements required, Context context) {
         Tasks tasks = context.tasks();
         return required.otherWriters().entrySet().stream()
                 .filter(other -> !other.getKey().equals(server))
                 .map(other -> tasks.fork(
-                        () -> checkOtherWriter(context.connections().to(other.getKey()), other.getValue(), tasks)))
+                        () -> checkOtherWriter(context.servers().apply(other.getKey()), other.getValue(), tasks)))
                 .toList();
     }
 

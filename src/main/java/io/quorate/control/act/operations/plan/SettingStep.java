@@ -46,6 +46,14 @@ public sealed interface SettingStep extends Step {
         }
     }
 
+    /** Sets {@code super_read_only}, or MariaDB's equivalent, on a server that is read-only. */
+    record RestoreSuperReadOnly(InstanceKey key) implements SettingStep {
+        @Override
+        public String describe() {
+            return "set super_read_only again";
+        }
+    }
+
     /** Runs {@code RESTART}, unless the server's process no longer has this start time. */
     record Restart(InstanceKey key, long startTime) implements SettingStep {
         @Override

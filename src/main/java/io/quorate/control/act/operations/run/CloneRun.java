@@ -1,5 +1,9 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.model.Verdict;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
@@ -31,12 +35,15 @@ final class CloneRun extends RejoinRun {
     @Override
     Baseline baseline() throws ServerException {
         ServerWriter server = writers.to(operation.server());
-        server.cloning().prepareRecipient();
+        WriteGate.Journal journal = new SuperReadOnlyJournal(services.log(), services.tasks());
+        try (SuperReadOnlyPermit permit = WriteGate.permitClearingSuperReadOnly(server, journal, Verdict::allowed)) {
+        server.cloning().prepareRecipient(permit);
+        if (hasSemiSyncPlugins(donor) && !hasSemiSyncPlugins(operation.server())) {
+            loadSemiSyncPlugins(server, permit);
+        }
+        }
         if (operation.options().maxBandwidth() > 0) {
             server.cloning().limitBandwidth(operation.options().maxBandwidth());
-        }
-        if (hasSemiSyncPlugins(donor) && !hasSemiSyncPlugins(operation.server())) {
-            loadSemiSyncPlugins(server);
         }
         return Baseline.afterClone(
                 server.cloning().status().map(CloneStatus::beginTime).orElse(""));
@@ -52,9 +59,9 @@ final class CloneRun extends RejoinRun {
     }
 
     /** Only early versions of the clone plugin need this. They refuse the clone before they delete anything. */
-    private static void loadSemiSyncPlugins(ServerWriter server) {
+    private static void loadSemiSyncPlugins(ServerWriter server, SuperReadOnlyPermit permit) {
         try {
-            server.loadSemiSyncPlugins();
+            server.loadSemiSyncPlugins(permit);
         } catch (ServerException e) {
             LOG.info("Cloning to {} without the donor's semi-sync plugins: {}", server.key(), e.getMessage());
         }

@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.control.act.operations.executor.StepFailure;
@@ -38,6 +40,11 @@ record RecordStateStore(OperationServices services, Topology topology) implement
         Commits.require(
                 commit(records().put(key, new RetainedGtids(retainedGtids))),
                 "failed to store the GTID set to restore: ");
+    }
+
+    @Override
+    public WriteGate.Journal superReadOnlyJournal() {
+        return new SuperReadOnlyJournal(services.log(), services.tasks());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.control.act.reconcile.plan;
 
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.RecordEntry;
 import io.quorate.model.RecordEntry.IsolationFence;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
@@ -25,6 +26,7 @@ public final class RepairRules {
             ReconnectIntent.class,
             OriginalNetTimeout.class,
             RelaxedSyncing.class,
+ClearedSuperReadOnly.class,
             IsolationFence.class,
             PendingSemiSync.class,
             WritesToRestore.class);
@@ -66,7 +68,7 @@ public final class RepairRules {
         READ_RESTART(Queue.OTHER, Trigger.PROBE),
         CORRECT_COST(Queue.OTHER, Trigger.PROBE),
         CONFIRM_COMMITS(Queue.OTHER, Trigger.PROBE),
-        INTERRUPTED_REWIND(Queue.OTHER, Trigger.PROBE),
+        RESTORE_SUPER_READ_ONLY(Queue.OTHER, Trigger.PROBE),
         REJOIN(Queue.OTHER, Trigger.PROBE),
         REQUIRED_GTIDS(Queue.OTHER, Trigger.PROBE),
         WRITABLE_REPLICA(Queue.OTHER, Trigger.PROBE),
@@ -110,7 +112,7 @@ public final class RepairRules {
             case CONFIRM_COMMITS -> CommitConfirmationRule.nextRepair(facts);
             case DISCARD_HOLDER -> DiscardRules.settleHolder(facts);
             case DISCARD -> DiscardRules.nextRepair(facts);
-            case INTERRUPTED_REWIND -> InterruptedRewindRule.nextRepair(facts);
+            case RESTORE_SUPER_READ_ONLY -> SuperReadOnlyRule.nextRepair(facts);
             case REJOIN -> RejoinRules.nextRepair(facts);
             case REQUIRED_GTIDS -> RequiredGtidsRule.nextRepair(facts);
             case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);

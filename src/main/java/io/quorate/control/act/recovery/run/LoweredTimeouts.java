@@ -1,5 +1,7 @@
 package io.quorate.control.act.recovery.run;
 
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
@@ -35,7 +37,7 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
         int waitSeconds = Math.max(
                 values.get(RecoveryKeys.PRIMARY_STALL_SECONDS), values.get(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS));
         return waitSeconds > MAX_WAIT_SECONDS
-                ? StepStateStore.NONE
+                ? new SuperReadOnlyJournal(services.log(), services.tasks())
                 : new LoweredTimeouts(services.log(), services.tasks());
     }
 
@@ -73,6 +75,11 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
         T result = call.run();
         markNetTimeoutRestored(server.key());
         return Optional.of(result);
+    }
+
+    @Override
+    public WriteGate.Journal superReadOnlyJournal() {
+        return new SuperReadOnlyJournal(log, tasks);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +52,7 @@ class CloneRunnerTest {
                         new ManualTasks(),
                         restartTimeout,
                         Verdict::allowed)
-                .cloneFrom(DONOR, Duration.ofMinutes(1), () -> admission));
+                .cloneFrom(DONOR, Duration.ofMinutes(1), () -> admission, TestPermits.CLEAR));
     }
 
     @Test
@@ -120,7 +122,7 @@ class CloneRunnerTest {
         private int statusCallCount;
 
         @Override
-        public void prepareDonor() {
+        public void prepareDonor(SuperReadOnlyPermit permit) {
             throw new UnsupportedOperationException("this fake is a clone recipient, not a donor");
         }
 
@@ -145,10 +147,10 @@ class CloneRunnerTest {
         }
 
         @Override
-        public void prepareRecipient() {}
+        public void prepareRecipient(SuperReadOnlyPermit permit) {}
 
         @Override
-        public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed) throws ServerException {
+        public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
             assertThat(donor).isEqualTo(DONOR);
             if (cloneFailure.isPresent()) {
                 throw cloneFailure.get();

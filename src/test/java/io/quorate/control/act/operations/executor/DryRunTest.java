@@ -268,6 +268,11 @@ class DryRunTest {
                         SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = @wait, sql_mode = @mode
                         SET GLOBAL event_scheduler = ON
                         """),
+                new Case(mysql, new SettingStep.RestoreSuperReadOnly(SERVER), """
+                        SET SESSION lock_wait_timeout = 1
+                        SET GLOBAL super_read_only = 1
+                        SET SESSION lock_wait_timeout = DEFAULT
+                        """),
                 new Case(mysql, new SettingStep.Restart(SERVER, 1_700_000_000), "RESTART"),
                 new Case(mysql, new SettingStep.SetOfflineMode(SERVER, true), "SET GLOBAL offline_mode = 1"),
                 new Case(mysql, new SettingStep.SetSyncing(SERVER, new CommitSyncing(1, 1)), """
@@ -275,8 +280,10 @@ class DryRunTest {
                         FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS
                         FLUSH NO_WRITE_TO_BINLOG BINARY LOGS
                         """),
-                new Case(mysql, new CloneStep.CloneInstance(SERVER, SOURCE), """
+                new Case(mysql + " super-read-only", new CloneStep.CloneInstance(SERVER, SOURCE), """
+                        SET GLOBAL super_read_only = 0
                         INSTALL PLUGIN clone SONAME 'mysql_clone.so'
+                        SET GLOBAL super_read_only = 1
                         SET GLOBAL super_read_only = 0
                         SET GLOBAL clone_valid_donor_list = 'db0:3306'
                         CLONE INSTANCE FROM '<topology account>'@'db0':3306 IDENTIFIED BY '<hidden>'

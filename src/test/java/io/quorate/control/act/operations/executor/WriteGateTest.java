@@ -1,5 +1,9 @@
 package io.quorate.control.act.operations.executor;
 
+import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
@@ -112,6 +116,25 @@ class WriteGateTest {
 
             assertThat(open(sim, WriteGate.requiring(() -> required)).obstacle())
                     .isEqualTo(isAllowed ? Optional.empty() : Optional.of(sim.key(hungServer)));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+    void superReadOnlyMayBeClearedOnlyOnceThatIsStoredAndReadOnlyIsStillSet(
+            boolean isStored, boolean staysReadOnly, boolean isAllowed) {
+        Simulation.run(sim -> {
+            start(sim, Proof.READ_ONLY);
+            WriteGate.Journal journal = _ -> {
+                sim.server("db2").setReadOnly(staysReadOnly);
+                return isStored ? Verdict.allowed() : Verdict.unknown("no quorum");
+            };
+            try (ServerGateway server = sim.network().gateways("tester", sim.newProcess("tester")).forOperations(sim.key("db2"));
+                    SuperReadOnlyPermit permit = WriteGate.permitClearingSuperReadOnly(server, journal, Verdict::allowed)) {
+                assertThat(permit.mayClear().isAllowed()).isEqualTo(isAllowed);
+            } catch (ServerException e) {
+                throw new AssertionError(e);
+            }
         });
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
@@ -299,7 +301,12 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public void makeWritable(Duration lockWaitTimeout) throws ServerException {
+        public void restoreSuperReadOnly() throws ServerException {
+server.beginCall("restoreSuperReadOnly");
+}
+
+@Override
+public void makeWritable(WritePermit permit) throws ServerException {
             server.beginCall("setReadOnly false");
             server.setReadOnly(false);
         }
@@ -311,7 +318,7 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public void loadSemiSyncPlugins() throws ServerException {
+        public void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException {
             server.beginCall("loadSemiSyncPlugins");
         }
 
@@ -342,7 +349,7 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException {
             server.beginCall("disableEvents " + events);
         }
 

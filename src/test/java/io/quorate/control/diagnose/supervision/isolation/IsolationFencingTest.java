@@ -1,5 +1,6 @@
 package io.quorate.control.diagnose.supervision.isolation;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
@@ -234,7 +235,7 @@ class IsolationFencingTest {
         ServerWriter replica = servers.forChanges(Topologies.key("db2"), TestClaims.CLAIM);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.resetReplication("");
-        replica.makeWritable(Duration.ofSeconds(30));
+        replica.makeWritable(TestPermits.WRITE);
     }
 
     private IsolationGuard isolatePrimary() {

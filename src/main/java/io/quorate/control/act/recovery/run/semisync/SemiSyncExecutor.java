@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.semisync;
 
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
@@ -241,7 +242,7 @@ public final class SemiSyncExecutor {
         InstanceKey server = steps.getFirst().key();
         changedServers.add(server);
         stepGuard = owner.guard().and(() -> owner.mayChange().apply(server));
-        PlanReport report = new PlanExecutor(writers, services.tasks())
+        PlanReport report = new PlanExecutor(writers, services.tasks(), new SuperReadOnlyJournal(services.log(), services.tasks()))
                 .run(
                         Plan.of(Stage.of(
                                 "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),

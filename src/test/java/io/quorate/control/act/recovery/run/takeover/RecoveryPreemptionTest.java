@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.takeover;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.control.act.recovery.run.takeover.TakeoverFixture.result;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,7 +113,7 @@ class RecoveryPreemptionTest {
             try (ServerWriter db2 = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
                 db2.stopReplication("", ReplicationThreads.BOTH);
                 db2.resetReplication("");
-                db2.makeWritable(Duration.ofSeconds(30));
+                db2.makeWritable(TestPermits.WRITE);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }

@@ -1,5 +1,6 @@
 package io.quorate.control.act.recovery.run.takeover;
 
+import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.control.act.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.control.act.recovery.run.takeover.TakeoverFixture.result;
 import static io.quorate.model.Topologies.key;
@@ -598,7 +599,7 @@ class TakeoverTest {
         fixture.servers.server("db1").beforeCall("setReadOnly", () -> {
             fixture.log.loseLeadership();
             try (ServerWriter connection = fixture.servers.forChanges(key("db2"), TestClaims.CLAIM)) {
-                connection.makeWritable(Duration.ofSeconds(30));
+                connection.makeWritable(TestPermits.WRITE);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }

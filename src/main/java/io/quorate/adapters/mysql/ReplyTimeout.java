@@ -1,6 +1,5 @@
-package io.quorate.control.act.operations.executor;
+package io.quorate.adapters.mysql;
 
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.base.concurrent.Tasks;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +30,7 @@ public final class ReplyTimeout implements AutoCloseable {
         return watch(servers, TIMEOUT, tasks);
     }
 
-    static ReplyTimeout watch(Supplier<List<ServerGateway>> servers, Duration timeout, Tasks tasks) {
+    public static ReplyTimeout watch(Supplier<List<ServerGateway>> servers, Duration timeout, Tasks tasks) {
         ReplyTimeout replyTimeout = new ReplyTimeout(servers, timeout, tasks);
         tasks.schedule(CHECK_INTERVAL, replyTimeout::check);
         return replyTimeout;
