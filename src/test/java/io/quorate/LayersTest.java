@@ -72,6 +72,7 @@ class LayersTest {
             consensus.journal: adapters.connector
             control.diagnose.analysis:
             control.act.operations.plan:
+            control.act.gate.erase: control.act.operations.plan
             control.act.recovery.plan: control.diagnose.analysis control.act.operations.plan
             consensus.raft.core:
             consensus.statemachine:
@@ -82,7 +83,7 @@ class LayersTest {
             control.observe.probing: adapters.mysql
             consensus.audit: consensus.statemachine consensus.log
             control.act.operations: control.act.operations.plan adapters.mysql consensus.statemachine consensus.log \
-                consensus.audit
+                consensus.audit control.act.gate.erase
             control.act.recovery.run: control.diagnose.analysis control.act.operations.plan \
                 control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.kv \
                 adapters.mysql control.act.operations consensus.log consensus.audit
@@ -143,7 +144,7 @@ class LayersTest {
             health.alerts.plan: consensus.statemachine
             health.alerts: health.alerts.plan service consensus.statemachine consensus.log
             setup: config service service.api client
-            setup.prepare: setup adapters.mysql control.act.operations.plan
+            setup.prepare: setup adapters.mysql control.act.operations.plan control.act.gate.erase
             demo.sandbox: setup
             cli: client
             jdbc: client
@@ -156,6 +157,7 @@ class LayersTest {
             "base.regex",
             "control.diagnose.analysis",
             "control.act.operations.plan",
+            "control.act.gate.erase",
             "control.act.recovery.plan",
             "control.act.reconcile.plan",
             "health.alerts.plan",

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
  */
 public final class Mutants {
 
-    static final String GATE = "control/act/operations/plan/erase/ErasureGate";
+    static final String GATE = "control/act/gate/erase/ErasureGate";
 
     private static final String DONOR_RULES = "control/act/operations/plan/provision/DonorRules";
     private static final String FAILOVER = "control/act/recovery/run/failover/PrimaryFailover";
@@ -224,7 +224,7 @@ public final class Mutants {
                     Invariant.ERASED_SERVER_UNUSED,
                     52,
                     new Patch(
-                            "control/act/operations/plan/erase/UsageRules",
+                            "control/act/gate/erase/UsageRules",
                             "isLastCheck && !erasure.isPurge();",
                             "false;")),
             withoutGateCheck(
@@ -244,7 +244,7 @@ public final class Mutants {
                     Invariant.ERASED_SERVER_UNUSED,
                     201,
                     new Patch(
-                            "control/act/operations/plan/erase/UsageRules",
+                            "control/act/gate/erase/UsageRules",
                             "default -> erasure.copy().isPresent();",
                             "default -> false;")),
             withoutGateCheck(

@@ -24,7 +24,7 @@ import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.operations.plan.erase.Erasure;
+import io.quorate.control.act.gate.erase.Erasure;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.provision.InterruptedResetCheck;
 import io.quorate.model.ChannelSetup;

@@ -5,7 +5,7 @@ import io.quorate.consensus.statemachine.LosslessEndChange;
 import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.executor.StepReport;
-import io.quorate.control.act.operations.plan.erase.RewindRules;
+import io.quorate.control.act.gate.erase.RewindRules;
 import io.quorate.model.Discard;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.copy.PendingCopy;

@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.plan.erase;
+package io.quorate.control.act.gate.erase;
 
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;

@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.plan.erase;
+package io.quorate.control.act.gate.erase;
 
 import io.quorate.model.IncompleteData;
 import io.quorate.model.Instance;

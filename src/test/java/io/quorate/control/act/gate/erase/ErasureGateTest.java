@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.plan.erase;
+package io.quorate.control.act.gate.erase;
 
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
