@@ -1,8 +1,5 @@
 package io.quorate;
 
-import com.tngtech.archunit.core.domain.JavaModifier;
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,10 +7,12 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.act.operations.executor.WriteGate;

@@ -1,6 +1,5 @@
 package io.quorate.app;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.MySqlSettingsFixtures;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.control.act.operations.run.PseudoGtidInjector;
 import io.quorate.demo.sandbox.SandboxServer;
 import io.quorate.demo.sandbox.ServerDistribution;
@@ -154,8 +154,7 @@ class ObserveOnlyIT {
                 .with(new MySqlSettings.Options(-1, true, true));
         try (ServerWriter gateway =
                 singleAccountGateways(settings, InstantSource.system()).forChanges(replica.key(), TestClaims.CLAIM)) {
-            assertThatThrownBy(() -> gateway.makeWritable(TestPermits.WRITE))
-                    .hasMessageContaining("ObserveOnly");
+            assertThatThrownBy(() -> gateway.makeWritable(TestPermits.WRITE)).hasMessageContaining("ObserveOnly");
             assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1), () -> true))
                     .hasMessageContaining("ObserveOnly");
         }

@@ -1,12 +1,12 @@
 package io.quorate.sim;
 
-import io.quorate.model.ClearedSuperReadOnly;
-import java.time.Duration;
-import io.quorate.config.keys.DurabilityKeys;
-import io.quorate.sim.server.SimServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.config.keys.DurabilityKeys;
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.sim.server.SemiSyncPlugins;
+import io.quorate.sim.server.SimServer;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +25,8 @@ class ClearedSuperReadOnlyTest {
             AtomicBoolean isInstalling = new AtomicBoolean();
             sim.faults().beforeStatement(statement -> statement.text().startsWith("INSTALL PLUGIN"), () -> {
                 assertThat(replica.instance().isSuperReadOnly()).isFalse();
-                assertThat(sim.state().recordOf(replica.key()).has(ClearedSuperReadOnly.class)).isTrue();
+                assertThat(sim.state().recordOf(replica.key()).has(ClearedSuperReadOnly.class))
+                        .isTrue();
                 isInstalling.set(true);
                 if (crashes) {
                     sim.faults().crashLeader(Duration.ofSeconds(5));
@@ -37,7 +38,8 @@ class ClearedSuperReadOnlyTest {
             sim.sleep(Duration.ofSeconds(crashes ? 40 : 2));
 
             assertThat(replica.instance().isSuperReadOnly()).isTrue();
-            assertThat(sim.state().recordOf(replica.key()).has(ClearedSuperReadOnly.class)).isFalse();
+            assertThat(sim.state().recordOf(replica.key()).has(ClearedSuperReadOnly.class))
+                    .isFalse();
         });
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.sim;
 
-import io.quorate.model.ClearedSuperReadOnly;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -15,6 +13,7 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.RecoveryChange;
 import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.control.act.operations.run.OperationReport;
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Discard;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.PromotionRule;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripted cases in which a server loses transactions, and later becomes the primary. {@link DiscardChecks} judges that promotion. */
 class DiscardTest {
@@ -261,8 +261,8 @@ class DiscardTest {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void superReadOnlyReturnsIfTheLeaderDiesDuringTheUndoAndTheRewindIsNotResumed(boolean isBegunByLastRelease) {
+    @ValueSource(booleans = {false, true})
+    void superReadOnlyReturnsIfTheLeaderDiesDuringTheUndoAndTheRewindIsNotResumed(boolean isBegunByLastRelease) {
         afterFailover(Flavor.MYSQL, "rewind", () -> {
             AtomicBoolean isInterrupted = new AtomicBoolean();
             sim.faults().beforeStatement(statement -> statement.text().startsWith("undo"), () -> {
@@ -280,14 +280,14 @@ void superReadOnlyReturnsIfTheLeaderDiesDuringTheUndoAndTheRewindIsNotResumed(bo
                     .toCompletableFuture());
 
             assertThat(sim.tags("db1")).containsKey(ClearedSuperReadOnly.TAG);
-if (isBegunByLastRelease) {
-sim.commit(new MetadataChange.DeleteTag(oldPrimary.key(), ClearedSuperReadOnly.TAG));
-}
+            if (isBegunByLastRelease) {
+                sim.commit(new MetadataChange.DeleteTag(oldPrimary.key(), ClearedSuperReadOnly.TAG));
+            }
 
-sim.sleep(LONGER_THAN_ANY_RETRY);
+            sim.sleep(LONGER_THAN_ANY_RETRY);
 
-assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG).doesNotContainKey(ClearedSuperReadOnly.TAG);
-assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
+            assertThat(sim.tags("db1")).containsKey(PendingCopy.TAG).doesNotContainKey(ClearedSuperReadOnly.TAG);
+            assertThat(oldPrimary.instance().isSuperReadOnly()).isTrue();
         });
     }
 

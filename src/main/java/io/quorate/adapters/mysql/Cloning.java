@@ -72,6 +72,7 @@ public interface Cloning {
          * @return true if the server restarts automatically; false if it has shut down and an operator must start it
          * @throws ServerException also if the connection breaks for any reason
          */
-        boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException;
+        boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit)
+                throws ServerException;
     }
 }

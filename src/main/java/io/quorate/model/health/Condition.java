@@ -1,7 +1,7 @@
 package io.quorate.model.health;
 
-import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.LostCommits;
 import io.quorate.model.PrimaryRole;
@@ -81,7 +81,7 @@ public enum Condition {
             LostCommits.class,
             IntactRestart.class,
             RelaxedSyncing.class,
-ClearedSuperReadOnly.class,
+            ClearedSuperReadOnly.class,
             PendingSemiSync.class,
             RepairProgress.class,
             OriginalNetTimeout.class,

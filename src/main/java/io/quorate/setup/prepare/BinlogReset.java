@@ -1,12 +1,12 @@
 package io.quorate.setup.prepare;
 
+import io.quorate.control.act.gate.erase.Erasure;
+import io.quorate.control.act.gate.erase.ErasureFacts;
+import io.quorate.control.act.gate.erase.ErasureGate;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.OperationPolicy;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
-import io.quorate.control.act.gate.erase.Erasure;
-import io.quorate.control.act.gate.erase.ErasureFacts;
-import io.quorate.control.act.gate.erase.ErasureGate;
 import io.quorate.control.act.operations.plan.gtid.ForgetErrant;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;

@@ -223,10 +223,7 @@ public final class Mutants {
                     "The gate erases a server that replicates",
                     Invariant.ERASED_SERVER_UNUSED,
                     52,
-                    new Patch(
-                            "control/act/gate/erase/UsageRules",
-                            "isLastCheck && !erasure.isPurge();",
-                            "false;")),
+                    new Patch("control/act/gate/erase/UsageRules", "isLastCheck && !erasure.isPurge();", "false;")),
             withoutGateCheck(
                     "The gate erases a writable server", Invariant.ERASED_SERVER_UNUSED, 8, "usage::checkConditions"),
             withoutGateCheck(

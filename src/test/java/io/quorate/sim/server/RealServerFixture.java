@@ -1,12 +1,12 @@
 package io.quorate.sim.server;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.base.concurrent.ThreadTasks;

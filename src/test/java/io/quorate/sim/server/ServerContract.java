@@ -1,6 +1,5 @@
 package io.quorate.sim.server;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.ReplicationThreads.BOTH;
 import static io.quorate.adapters.mysql.ReplicationThreads.IO;
 import static io.quorate.adapters.mysql.ReplicationThreads.SQL;
@@ -20,6 +19,7 @@ import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogStart;

@@ -1,7 +1,7 @@
 package io.quorate.sim.server;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Cloning;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -80,7 +80,8 @@ public final class SimCloning implements Cloning.Writer {
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit)
+            throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "CLONE INSTANCE FROM " + donor, server -> {
             Instance current = new ServerView(server).instance(Optional.empty());
             if (!current.serverUuid().equals(serverUuid)

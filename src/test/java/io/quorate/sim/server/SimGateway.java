@@ -1,7 +1,5 @@
 package io.quorate.sim.server;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
@@ -14,7 +12,9 @@ import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.consensus.statemachine.tags.TagText;
@@ -22,13 +22,13 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Verdict;
 import io.quorate.model.RecordEntry.PendingSemiSync;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerIdentity;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.time.Duration;
@@ -334,11 +334,11 @@ public final class SimGateway implements ServerWriter {
 
     @Override
     public void restoreSuperReadOnly() throws ServerException {
-setReadOnly(/* withSuper= */ true, Duration.ofSeconds(1));
-}
+        setReadOnly(/* withSuper= */ true, Duration.ofSeconds(1));
+    }
 
-@Override
-public void makeWritable(WritePermit permit) throws ServerException {
+    @Override
+    public void makeWritable(WritePermit permit) throws ServerException {
         connection.change(
                 Statement.Kind.MAKE_WRITABLE, "SET GLOBAL read_only = 0", server -> server.commits.makeWritable());
     }
@@ -383,7 +383,8 @@ public void makeWritable(WritePermit permit) throws ServerException {
 
     @Override
     public void loadSemiSyncPlugins(SuperReadOnlyPermit permit) throws ServerException {
-        boolean clears = connection.read(server -> server.commits.isSuperReadOnly && !server.commits.hasSemiSyncPlugins);
+        boolean clears =
+                connection.read(server -> server.commits.isSuperReadOnly && !server.commits.hasSemiSyncPlugins);
         if (clears) {
             connection.change(Statement.Kind.SET_SEMI_SYNC, "SET GLOBAL super_read_only = 0", server -> {
                 if (permit.mayClear() instanceof Verdict.Objection objection) {

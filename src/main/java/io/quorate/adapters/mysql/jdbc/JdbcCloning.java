@@ -1,9 +1,9 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.Session;
@@ -130,21 +130,22 @@ final class JdbcCloning implements Cloning.Writer {
                         "SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'clone' AND plugin_status = 'ACTIVE'")
                 .isEmpty();
         if (!isLoaded) {
- SuperReadOnly.runWithout(session, permit, _ -> session.query(Statements.INSTALL_CLONE));
-}
+            SuperReadOnly.runWithout(session, permit, _ -> session.query(Statements.INSTALL_CLONE));
+        }
         return true;
     }
 
     @Override
-    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
+    public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit)
+            throws ServerException {
         return calls.call(session -> {
             JdbcChannelSettings.requireConfidential(session);
             requireUnchanged(session, serverUuid, executed);
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
             if (SuperReadOnly.isOn(session)) {
- SuperReadOnly.clear(session, permit, /* isMariaDb= */ false);
-}
+                SuperReadOnly.clear(session, permit, /* isMariaDb= */ false);
+            }
             session.query(Statements.allowDonor(donor));
             try {
                 cloneWithAnyAccount(session, donor);

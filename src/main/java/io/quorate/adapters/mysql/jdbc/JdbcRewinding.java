@@ -1,9 +1,9 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.BinaryLogFile;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.binlog.BinlogCopy;
 import io.quorate.adapters.mysql.binlog.BinlogTail;
 import io.quorate.adapters.mysql.binlog.IrreversibleException;
@@ -28,7 +28,6 @@ import io.quorate.model.rewind.RewindTarget;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** @param disconnect closes the connection, which drops the session's settings and locks */
 record JdbcRewinding(
@@ -174,15 +173,15 @@ record JdbcRewinding(
             return Optional.of(e.obstacle());
         }
         boolean isSuperReadOnly = calls.call(status::read).isSuperReadOnly();
- boolean isMariaDb = calls.call(commands::isMariaDb);
+        boolean isMariaDb = calls.call(commands::isMariaDb);
         try {
             return calls.call(session -> {
                 try {
-                    
+
                     UndoTransaction transaction = new UndoTransaction(session, tail, isMariaDb);
                     if (isSuperReadOnly) {
- SuperReadOnly.clear(session, permit, isMariaDb);
-}
+                        SuperReadOnly.clear(session, permit, isMariaDb);
+                    }
                     transaction.run(reversal.target().keylessBalance(), same -> isUnchanged(same, reversal));
                     return Optional.empty();
                 } catch (IrreversibleException e) {
@@ -192,8 +191,8 @@ record JdbcRewinding(
         } finally {
             disconnect.run();
             if (isSuperReadOnly) {
- calls.call(session -> session.query(SuperReadOnly.restoreStatement(isMariaDb)));
-}
+                calls.call(session -> session.query(SuperReadOnly.restoreStatement(isMariaDb)));
+            }
         }
     }
 

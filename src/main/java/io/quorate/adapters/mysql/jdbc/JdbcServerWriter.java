@@ -1,13 +1,13 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ReplicationCredentials;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.connection.ServerConnection;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.CallDeadline;
@@ -163,14 +163,14 @@ final class JdbcServerWriter extends JdbcServerGateway implements ServerWriter {
 
     @Override
     public void restoreSuperReadOnly() throws ServerException {
-call(callTimeout, connection -> {
-SuperReadOnly.restore(connection, commands.isMariaDb(connection));
-return true;
-});
-}
+        call(callTimeout, connection -> {
+            SuperReadOnly.restore(connection, commands.isMariaDb(connection));
+            return true;
+        });
+    }
 
-@Override
-public void makeWritable(WritePermit permit) throws ServerException {
+    @Override
+    public void makeWritable(WritePermit permit) throws ServerException {
         call(callTimeout, connection -> {
             knownProcess.requireUnchanged(connection);
             commands.makeWritable(connection, permit);
@@ -253,7 +253,8 @@ public void makeWritable(WritePermit permit) throws ServerException {
     public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException {
         call(
                 callTimeout,
-                connection -> new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events, permit));
+                connection ->
+                        new ScheduledEventCommands(connection, script.loadProfile(connection)).disable(events, permit));
     }
 
     @Override

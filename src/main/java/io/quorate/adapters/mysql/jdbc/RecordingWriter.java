@@ -1,7 +1,5 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.Accounts;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
@@ -16,7 +14,9 @@ import io.quorate.adapters.mysql.Rewinding;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.TransactionHistory;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.probe.BlockageReader;
 import io.quorate.adapters.mysql.probe.ServerProfile;
@@ -81,7 +81,7 @@ public final class RecordingWriter implements ServerWriter {
         this.commands = new ReplicationCommands(
                 _ -> profile(/* hasSemiSync= */ true), "", _ -> ReplicationCommands.Protection.NONE);
         session.answer("@@global.super_read_only", Row.of("is_on", server.isSuperReadOnly() ? "1" : "0"));
- this.executed = server.gtid().executed();
+        this.executed = server.gtid().executed();
         this.channels = server.channels();
         this.applied = unknownCoordinates("the executed position of " + key);
     }
@@ -267,13 +267,12 @@ public final class RecordingWriter implements ServerWriter {
 
     @Override
     public void restoreSuperReadOnly() throws ServerException {
-run(() -> SuperReadOnly.restore(session, server.version().isMariaDb()));
-}
+        run(() -> SuperReadOnly.restore(session, server.version().isMariaDb()));
+    }
 
-@Override
-public void makeWritable(WritePermit permit) throws ServerException {
-        run(() ->
-                commands.makeWritable(session, permit));
+    @Override
+    public void makeWritable(WritePermit permit) throws ServerException {
+        run(() -> commands.makeWritable(session, permit));
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import java.util.Objects;
-import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.CallDeadline;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -325,9 +325,10 @@ public final class ReplicationCommands {
     /** {@code super_read_only} goes first: some versions refuse to clear {@code read_only} alone, and others clear both. */
     void makeWritable(Session session, WritePermit permit) throws SQLException {
         Objects.requireNonNull(permit);
-        session.queryAll(profiles.loadProfile(session).has("super_read_only")
-                ? List.of("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0")
-                : List.of("SET GLOBAL read_only = 0"));
+        session.queryAll(
+                profiles.loadProfile(session).has("super_read_only")
+                        ? List.of("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0")
+                        : List.of("SET GLOBAL read_only = 0"));
     }
 
     /**

@@ -86,11 +86,12 @@ final class ScheduledEventCommands {
         }
         // Stop the scheduler first, because clearing super_read_only would let the events run.
         session.query("SET GLOBAL event_scheduler = OFF");
-        return Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, _ -> disableDespiteSuperReadOnly(events, permit));
+        return Cleanup.runWithCleanup(
+                session, Statements.START_SCHEDULER, _ -> disableDespiteSuperReadOnly(events, permit));
     }
 
     private boolean disableDespiteSuperReadOnly(List<Row> events, SuperReadOnlyPermit permit) throws SQLException {
- return SuperReadOnly.runWithout(session, permit, _ -> alter(events, disableClause));
+        return SuperReadOnly.runWithout(session, permit, _ -> alter(events, disableClause));
     }
 
     private boolean isOn(String variable) throws SQLException {

@@ -1,9 +1,9 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.sql.Cleanup;
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.probe.ServerProfile;
+import io.quorate.adapters.mysql.sql.Cleanup;
 import io.quorate.adapters.mysql.sql.Session;
 import io.quorate.adapters.mysql.sql.SessionRunner.SessionCallback;
 import java.sql.SQLException;
@@ -25,9 +25,9 @@ final class SemiSyncPlugins {
             // Fail rather than wait for a backup's lock.
             session.query("SET SESSION lock_wait_timeout = 1");
             try (Cleanup _ = new Cleanup(session, "SET SESSION lock_wait_timeout = DEFAULT")) {
-            for (String plugin : plugins) {
-                session.query("INSTALL PLUGIN rpl_semi_sync_" + plugin + " SONAME 'semisync_" + plugin + ".so'");
-            }
+                for (String plugin : plugins) {
+                    session.query("INSTALL PLUGIN rpl_semi_sync_" + plugin + " SONAME 'semisync_" + plugin + ".so'");
+                }
             }
             return true;
         };

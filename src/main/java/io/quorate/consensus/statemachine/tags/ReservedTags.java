@@ -1,8 +1,8 @@
 package io.quorate.consensus.statemachine.tags;
 
-import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Acknowledgers;
 import io.quorate.model.Annotations;
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LostCommits;
@@ -81,7 +81,7 @@ public final class ReservedTags {
             new Row(LostCommits.TAG, LostCommits.class, OnRestore.ADD, OnRequest.REMOVE),
             new Row(RelaxedSyncing.TAG, RelaxedSyncing.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(ClearedSuperReadOnly.TAG, ClearedSuperReadOnly.class, OnRestore.DROP, OnRequest.NOTHING),
-new Row("intact-restart", IntactRestart.class, OnRestore.DROP, OnRequest.REMOVE),
+            new Row("intact-restart", IntactRestart.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PrimaryRole.TAG, PrimaryRole.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row("writable-before-restart", WritableBeforeRestart.class, OnRestore.DROP, OnRequest.REMOVE),
             new Row(PendingSemiSync.TAG, PendingSemiSync.class, OnRestore.DROP, OnRequest.REMOVE),

@@ -1,7 +1,7 @@
 package io.quorate.consensus.statemachine.tags;
 
-import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.Acknowledgers;
+import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.CommitSyncing;
 import io.quorate.model.IncompleteData;
 import io.quorate.model.InstanceKey;

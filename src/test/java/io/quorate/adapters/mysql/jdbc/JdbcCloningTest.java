@@ -1,8 +1,5 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.TestPermits;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,12 +8,15 @@ import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus.State;
 import io.quorate.adapters.mysql.FakeSession;
 import io.quorate.adapters.mysql.MySqlSettings;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.Row;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SessionRunner;
 import io.quorate.adapters.mysql.sql.SqlErrors;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -54,7 +54,8 @@ class JdbcCloningTest {
         SuperReadOnlyPermit permit = TestPermits.superReadOnly(Verdict.unknown("not stored"));
 
         assertThatThrownBy(() -> cloning.prepareRecipient(permit)).isInstanceOf(ServerException.class);
-        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, EXECUTED, permit)).isInstanceOf(ServerException.class);
+        assertThatThrownBy(() -> cloning.cloneFrom(DONOR, UUID, EXECUTED, permit))
+                .isInstanceOf(ServerException.class);
         assertThat(sentStatements()).allMatch(statement -> statement.startsWith("SELECT"));
     }
 
@@ -66,7 +67,7 @@ class JdbcCloningTest {
                 .containsExactly(
                         "SELECT @@server_uuid AS uuid, @@global.gtid_executed AS executed",
                         "SELECT @@global.super_read_only AS is_on",
-"SET GLOBAL super_read_only = 0",
+                        "SET GLOBAL super_read_only = 0",
                         "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
                         "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s' REQUIRE SSL");
     }

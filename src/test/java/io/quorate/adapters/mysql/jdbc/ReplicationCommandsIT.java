@@ -1,6 +1,5 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
 import io.quorate.adapters.mysql.SourceChange.Positioning;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.dialect.Dialect;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.SandboxServer;

@@ -1,6 +1,5 @@
 package io.quorate.adapters.mysql.jdbc;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.adapters.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import io.quorate.adapters.mysql.FakeSession;
 import io.quorate.adapters.mysql.MySqlSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.probe.ProbeScript;
 import io.quorate.adapters.mysql.probe.ServerProfile;
 import io.quorate.adapters.mysql.sql.Row;
@@ -65,13 +65,13 @@ class ReplicationCommandsTest {
         FakeSession session = FakeSession.of("8.0.31", "read_only", "super_read_only");
         commands.makeWritable(session, TestPermits.WRITE);
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-        commands.setReadOnly(session,  /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
                         "SET GLOBAL super_read_only = 1",
                         "SET SESSION lock_wait_timeout = DEFAULT");
-        commands.setReadOnly(session,  /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* withSuperReadOnly= */ false, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",
@@ -84,7 +84,7 @@ class ReplicationCommandsTest {
         FakeSession session = FakeSession.of("11.4.5-MariaDB", "read_only");
         commands.makeWritable(session, TestPermits.WRITE);
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL read_only = 0");
-        commands.setReadOnly(session,  /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
+        commands.setReadOnly(session, /* withSuperReadOnly= */ true, Duration.ofSeconds(7));
         assertThat(lastBatch(session))
                 .containsExactly(
                         "SET SESSION lock_wait_timeout = 7",

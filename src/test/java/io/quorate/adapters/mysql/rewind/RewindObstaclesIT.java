@@ -1,11 +1,11 @@
 package io.quorate.adapters.mysql.rewind;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.adapters.mysql.Rewinding;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.demo.sandbox.ServerDistribution;
 import io.quorate.model.BinlogCoordinates;
@@ -180,7 +180,8 @@ class RewindObstaclesIT {
         assertThat(rewinding.undo(first, TestPermits.CLEAR)).isEmpty();
 
         Reversal second = (Reversal) server.assess(common);
-        assertThat(rewinding.undo(second.withTarget(first.target()), TestPermits.CLEAR)).isEmpty();
+        assertThat(rewinding.undo(second.withTarget(first.target()), TestPermits.CLEAR))
+                .isEmpty();
 
         assertThat(second.target().keylessBalance()).isNotEqualTo(first.target().keylessBalance());
         assertThat(server.checksums()).isEqualTo(rows);
@@ -424,7 +425,9 @@ class RewindObstaclesIT {
         run("SET GLOBAL read_only = 0; INSERT INTO plain VALUES (4, 4)");
         GtidSet executed = server.executed();
 
-        assertThat(rewinding.undo(reversal, TestPermits.CLEAR)).map(Irreversible::code).contains(Code.CHANGED);
+        assertThat(rewinding.undo(reversal, TestPermits.CLEAR))
+                .map(Irreversible::code)
+                .contains(Code.CHANGED);
         assertThatThrownBy(() -> rewinding.resetBinaryLogs(reversal)).isInstanceOf(ServerException.class);
         assertThat(rewinding.restoreGtids(reversal.target())).isFalse();
 

@@ -1,10 +1,10 @@
 package io.quorate.adapters.mysql.rewind;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.MySqlFixture;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.adapters.mysql.sql.SqlText;
 import io.quorate.demo.sandbox.SandboxServer;

@@ -1,9 +1,9 @@
 package io.quorate.control.act.gate.erase;
 
 import io.quorate.base.text.ShellWord;
+import io.quorate.control.act.gate.erase.ErasureFacts.Failure;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RefusalCode;
-import io.quorate.control.act.gate.erase.ErasureFacts.Failure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.rewind.Irreversible;
 import io.quorate.model.rewind.Reversibility;

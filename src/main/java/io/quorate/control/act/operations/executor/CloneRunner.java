@@ -1,9 +1,9 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;

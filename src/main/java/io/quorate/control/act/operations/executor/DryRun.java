@@ -1,6 +1,5 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.model.Verdict;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
@@ -19,6 +18,7 @@ import io.quorate.control.act.operations.plan.Step;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.health.ReleasedCommits;
 import io.quorate.model.rewind.Irreversible;

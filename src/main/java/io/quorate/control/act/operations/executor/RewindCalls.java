@@ -1,7 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.model.Instance;
@@ -29,7 +29,8 @@ public record RewindCalls(ServerWriter server) {
         void recordUndo() throws StepFailure;
     }
 
-    void undoErrant(Journal journal, Supplier<Checked<Instance>> gate, SuperReadOnlyPermit permit) throws ServerException, StepFailure {
+    void undoErrant(Journal journal, Supplier<Checked<Instance>> gate, SuperReadOnlyPermit permit)
+            throws ServerException, StepFailure {
         Reversal reversal = journal.reversal();
         StepFailure.require(gate.get());
         Optional<Irreversible> obstacle = Optional.empty();

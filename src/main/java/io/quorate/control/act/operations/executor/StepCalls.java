@@ -1,10 +1,10 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.ChannelSettings;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
@@ -108,10 +108,10 @@ final class StepCalls {
             case Correlate correlate -> correlate(correlate);
             case PasswordStep password -> new PasswordCalls(connection, connections, stateStore).run(password);
             case RewindStep.UndoErrant _ -> {
- try (SuperReadOnlyPermit permit = permitFor(connection)) {
- new RewindCalls(connection).undoErrant(context.eraser().rewind(), this::admitErasure, permit);
- }
- }
+                try (SuperReadOnlyPermit permit = permitFor(connection)) {
+                    new RewindCalls(connection).undoErrant(context.eraser().rewind(), this::admitErasure, permit);
+                }
+            }
             case RewindStep.RestoreGtids restore -> new RewindCalls(connection).resume(restore.target());
             case BinlogStep binlog -> changeBinlog(binlog);
             case ChannelStep channel -> changeChannel(channel);
@@ -192,24 +192,24 @@ final class StepCalls {
             case SettingStep.ConfigureSemiSync configure -> connection.configureSemiSync(configure.settings());
             case SettingStep.SetEventsEnabled set when set.isEnabled() -> connection.enableEvents(set.events());
             case SettingStep.SetEventsEnabled set -> {
- try (SuperReadOnlyPermit permit = permitFor(connection)) {
- connection.disableEvents(set.events(), permit);
- }
- }
- case SettingStep.RestoreSuperReadOnly _ -> {
- if (!connection.readStatus().isReadOnly()) {
- throw new StepFailure("it has been made writable");
- }
- connection.restoreSuperReadOnly();
- }
+                try (SuperReadOnlyPermit permit = permitFor(connection)) {
+                    connection.disableEvents(set.events(), permit);
+                }
+            }
+            case SettingStep.RestoreSuperReadOnly _ -> {
+                if (!connection.readStatus().isReadOnly()) {
+                    throw new StepFailure("it has been made writable");
+                }
+                connection.restoreSuperReadOnly();
+            }
             case SettingStep.Restart restart -> connection.lifecycle().restartIfStartedAt(restart.startTime());
             case SettingStep.SetSyncing set -> connection.setSyncing(set.syncing());
             case SettingStep.SetOfflineMode set -> connection.clients().setOfflineMode(set.isEnabled());
             case SettingStep.PrepareSemiSync prepare -> {
                 if (prepare.installsPlugins()) {
                     try (SuperReadOnlyPermit permit = permitFor(connection)) {
-connection.loadSemiSyncPlugins(permit);
-}
+                        connection.loadSemiSyncPlugins(permit);
+                    }
                 }
                 connection.limitSemiSyncStopWait();
             }
@@ -218,26 +218,24 @@ connection.loadSemiSyncPlugins(permit);
 
     private void copyData(CloneStep step) throws ServerException, StepFailure {
         switch (step) {
-            case CloneStep.PrepareCloneDonor prepare ->
-                {
-ServerWriter donor = context.writers().to(prepare.donor());
-try (SuperReadOnlyPermit permit = permitFor(donor)) {
-CloneRunner.prepareDonor(donor.cloning(), permit);
-}
-}
+            case CloneStep.PrepareCloneDonor prepare -> {
+                ServerWriter donor = context.writers().to(prepare.donor());
+                try (SuperReadOnlyPermit permit = permitFor(donor)) {
+                    CloneRunner.prepareDonor(donor.cloning(), permit);
+                }
+            }
             case CloneStep.RunCopyHooks _ -> context.eraser().runCopyHooks(StepFailure.require(admitErasure()));
-            case CloneStep.CloneInstance clone ->
-                {
-try (SuperReadOnlyPermit permit = permitFor(connection)) {
-new CloneRunner(
-                                connection,
-                                context.writers().openFence(step.key()),
-                                tasks,
-                                CloneRunner.RESTART_TIMEOUT,
-                                this::mayFenceAfterClone)
-                        .cloneFrom(clone.donor(), step.timeout(), this::admitErasure, permit);
-}
-}
+            case CloneStep.CloneInstance clone -> {
+                try (SuperReadOnlyPermit permit = permitFor(connection)) {
+                    new CloneRunner(
+                                    connection,
+                                    context.writers().openFence(step.key()),
+                                    tasks,
+                                    CloneRunner.RESTART_TIMEOUT,
+                                    this::mayFenceAfterClone)
+                            .cloneFrom(clone.donor(), step.timeout(), this::admitErasure, permit);
+                }
+            }
         }
     }
 
@@ -374,7 +372,7 @@ new CloneRunner(
     private void setReadOnly(Step.SetReadOnly step) throws ServerException, StepFailure {
         if (!step.readOnly()) {
             WriteGate.Context plan = new WriteGate.Context(context.connections()::to, tasks, context.plan());
-StepFailure.require(context.gate().open(connection, plan, this::askGuardAgain));
+            StepFailure.require(context.gate().open(connection, plan, this::askGuardAgain));
         } else if (step.isForced()) {
             ForcedReadOnly.set(
                     connection,

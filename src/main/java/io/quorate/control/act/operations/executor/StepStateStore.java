@@ -1,8 +1,8 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.model.Verdict;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 
 /** Stores the state that this node, or a later leader, needs to finish or undo a step. Methods may block. */

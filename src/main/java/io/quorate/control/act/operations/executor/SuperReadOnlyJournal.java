@@ -1,13 +1,13 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.model.ClearedSuperReadOnly;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.quorate.model.InstanceKey;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 
 /** Keeps the write gate's journal in the servers' records. As a store for steps, it saves nothing else. */
 public record SuperReadOnlyJournal(ReplicatedLog log, Tasks tasks) implements WriteGate.Journal, StepStateStore {

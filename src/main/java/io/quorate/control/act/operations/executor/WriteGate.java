@@ -1,17 +1,15 @@
 package io.quorate.control.act.operations.executor;
 
-import java.util.function.Function;
-import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
-import io.quorate.adapters.mysql.ReplyTimeout;
-
 import io.quorate.adapters.mysql.ReplicationStatus;
+import io.quorate.adapters.mysql.ReplyTimeout;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
@@ -20,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -140,8 +139,7 @@ public final class WriteGate {
      *
      * @param guard asked again after the readings, which can take seconds
      */
-    public Verdict open(ServerWriter server, Context context, Supplier<Verdict> guard)
-            throws ServerException {
+    public Verdict open(ServerWriter server, Context context, Supplier<Verdict> guard) throws ServerException {
         for (int reading = 0; reading < MAX_READINGS; reading++) {
             Verdict readings = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
             Deadline validity = context.tasks().deadline(MAX_READING_AGE);

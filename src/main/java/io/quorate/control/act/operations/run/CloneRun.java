@@ -1,18 +1,18 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.model.Verdict;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.adapters.mysql.Cloning.CloneStatus;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerWriter;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.model.Discard;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Verdict;
 import io.quorate.model.copy.PendingCopy;
 import io.quorate.model.copy.PendingCopy.Baseline;
 import io.quorate.model.copy.PendingCopy.Phase;
@@ -37,10 +37,10 @@ final class CloneRun extends RejoinRun {
         ServerWriter server = writers.to(operation.server());
         WriteGate.Journal journal = new SuperReadOnlyJournal(services.log(), services.tasks());
         try (SuperReadOnlyPermit permit = WriteGate.permitClearingSuperReadOnly(server, journal, Verdict::allowed)) {
-        server.cloning().prepareRecipient(permit);
-        if (hasSemiSyncPlugins(donor) && !hasSemiSyncPlugins(operation.server())) {
-            loadSemiSyncPlugins(server, permit);
-        }
+            server.cloning().prepareRecipient(permit);
+            if (hasSemiSyncPlugins(donor) && !hasSemiSyncPlugins(operation.server())) {
+                loadSemiSyncPlugins(server, permit);
+            }
         }
         if (operation.options().maxBandwidth() > 0) {
             server.cloning().limitBandwidth(operation.options().maxBandwidth());

@@ -1,6 +1,9 @@
 package io.quorate.control.act.operations.run;
 
 import io.quorate.adapters.mysql.sql.ServerException;
+import io.quorate.control.act.gate.erase.ErasureFacts;
+import io.quorate.control.act.gate.erase.ErasureGate;
+import io.quorate.control.act.gate.erase.ErasurePreview;
 import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.plan.BinlogStep;
@@ -8,9 +11,6 @@ import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.CloneStep;
 import io.quorate.control.act.operations.plan.PlanningResult.Refusal;
 import io.quorate.control.act.operations.plan.RewindStep;
-import io.quorate.control.act.gate.erase.ErasureFacts;
-import io.quorate.control.act.gate.erase.ErasureGate;
-import io.quorate.control.act.gate.erase.ErasurePreview;
 import io.quorate.model.Discard;
 import io.quorate.model.Instance;
 import java.util.Optional;

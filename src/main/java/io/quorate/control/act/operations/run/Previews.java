@@ -1,12 +1,12 @@
 package io.quorate.control.act.operations.run;
 
+import io.quorate.control.act.gate.erase.ErasurePreview;
 import io.quorate.control.act.operations.executor.PlanPreview;
 import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.PredictedTree;
 import io.quorate.control.act.operations.plan.Preview;
-import io.quorate.control.act.gate.erase.ErasurePreview;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;

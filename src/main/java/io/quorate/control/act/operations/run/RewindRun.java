@@ -2,10 +2,10 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.consensus.statemachine.Change;
 import io.quorate.consensus.statemachine.LosslessEndChange;
+import io.quorate.control.act.gate.erase.RewindRules;
 import io.quorate.control.act.operations.executor.RewindCalls;
 import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.executor.StepReport;
-import io.quorate.control.act.gate.erase.RewindRules;
 import io.quorate.model.Discard;
 import io.quorate.model.LosslessEnd;
 import io.quorate.model.copy.PendingCopy;

@@ -26,7 +26,7 @@ public final class RepairRules {
             ReconnectIntent.class,
             OriginalNetTimeout.class,
             RelaxedSyncing.class,
-ClearedSuperReadOnly.class,
+            ClearedSuperReadOnly.class,
             IsolationFence.class,
             PendingSemiSync.class,
             WritesToRestore.class);

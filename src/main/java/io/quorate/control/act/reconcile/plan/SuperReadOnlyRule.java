@@ -1,17 +1,17 @@
 package io.quorate.control.act.reconcile.plan;
 
-import io.quorate.model.ClearedSuperReadOnly;
-import java.time.Duration;
-import io.quorate.model.Instance;
-import io.quorate.model.InstanceKey;
-import java.util.Optional;
-import io.quorate.model.copy.PendingCopy;
+import io.quorate.consensus.statemachine.Claims;
 import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.PlanningResult;
 import io.quorate.control.act.operations.plan.SettingStep;
 import io.quorate.control.act.operations.plan.SingleServerOperation;
 import io.quorate.control.act.operations.plan.SingleServerPlans;
-import io.quorate.control.act.operations.plan.PlanningResult;
-import io.quorate.consensus.statemachine.Claims;
+import io.quorate.model.ClearedSuperReadOnly;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.copy.PendingCopy;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Sets {@code super_read_only} again after work that has cleared it was interrupted. */
 final class SuperReadOnlyRule {
@@ -25,15 +25,20 @@ final class SuperReadOnlyRule {
 
     static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         InstanceKey key = facts.key();
-        Optional<PendingCopy.Phase> phase = facts.record().get(PendingCopy.class).map(PendingCopy::phase);
+        Optional<PendingCopy.Phase> phase =
+                facts.record().get(PendingCopy.class).map(PendingCopy::phase);
         boolean isRecorded = facts.record().has(ClearedSuperReadOnly.class);
         // The last release stores no entry when it rewinds a server.
         if (!isRecorded && !phase.equals(Optional.of(PendingCopy.Phase.REWINDING))) {
             return Optional.empty();
         }
         // A clone goes on after its leader's crash, and would fail with the variable set.
-        boolean mayBeCloning = phase.filter(now -> now == PendingCopy.Phase.CLONING || now == PendingCopy.Phase.RESTARTING).isPresent();
-        if (mayBeCloning || facts.isInMaintenance() || Claims.recoveryOn(facts.state(), key).isPresent()) {
+        boolean mayBeCloning = phase.filter(
+                        now -> now == PendingCopy.Phase.CLONING || now == PendingCopy.Phase.RESTARTING)
+                .isPresent();
+        if (mayBeCloning
+                || facts.isInMaintenance()
+                || Claims.recoveryOn(facts.state(), key).isPresent()) {
             return Optional.empty();
         }
         if (!isRecorded) {
@@ -41,7 +46,8 @@ final class SuperReadOnlyRule {
                     .filter(server -> !server.version().isMariaDb() && isCleared(server))
                     .map(_ -> restore(key));
         }
-        return facts.probedSince(key, facts.firstSeenAt(ClearedSuperReadOnly.class).plus(RESTORE_DELAY))
+        return facts.probedSince(
+                        key, facts.firstSeenAt(ClearedSuperReadOnly.class).plus(RESTORE_DELAY))
                 .map(server -> isCleared(server) ? restore(key) : facts.removal(ClearedSuperReadOnly.class));
     }
 
@@ -77,7 +83,8 @@ final class SuperReadOnlyRule {
         public PlanningResult plan(PlanContext planContext) {
             return planContext
                     .requireReachable(key)
-                    .plan(_ -> SingleServerPlans.ready("Protect " + key, key, new SettingStep.RestoreSuperReadOnly(key)));
+                    .plan(_ ->
+                            SingleServerPlans.ready("Protect " + key, key, new SettingStep.RestoreSuperReadOnly(key)));
         }
     }
 }

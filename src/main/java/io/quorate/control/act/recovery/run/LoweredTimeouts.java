@@ -1,7 +1,5 @@
 package io.quorate.control.act.recovery.run;
 
-import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
@@ -10,6 +8,8 @@ import io.quorate.config.keys.Values;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.log.ReplicatedLog;
 import io.quorate.control.act.operations.executor.StepStateStore;
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
+import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry.OriginalNetTimeout;
 import java.time.Duration;

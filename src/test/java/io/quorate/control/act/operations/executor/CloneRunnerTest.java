@@ -1,13 +1,13 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.control.act.operations.executor.StepFailures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.Cloning;
 import io.quorate.adapters.mysql.Cloning.CloneStatus.State;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.RefusalCode;
@@ -150,7 +150,8 @@ class CloneRunnerTest {
         public void prepareRecipient(SuperReadOnlyPermit permit) {}
 
         @Override
-        public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit) throws ServerException {
+        public boolean cloneFrom(InstanceKey donor, String serverUuid, GtidSet executed, SuperReadOnlyPermit permit)
+                throws ServerException {
             assertThat(donor).isEqualTo(DONOR);
             if (cloneFailure.isPresent()) {
                 throw cloneFailure.get();

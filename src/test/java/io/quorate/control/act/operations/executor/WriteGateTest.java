@@ -1,13 +1,12 @@
 package io.quorate.control.act.operations.executor;
 
-import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.adapters.mysql.ServerGateway;
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.model.Verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.mysql.ReplicationThreads;
+import io.quorate.adapters.mysql.ServerGateway;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.control.act.operations.executor.WriteGate.Cause;
 import io.quorate.control.act.operations.plan.Plan;
@@ -18,6 +17,7 @@ import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.plan.WriteRequirements.Proof;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerIdentity;
+import io.quorate.model.Verdict;
 import io.quorate.sim.Faults;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimGateways;
@@ -129,8 +129,11 @@ class WriteGateTest {
                 sim.server("db2").setReadOnly(staysReadOnly);
                 return isStored ? Verdict.allowed() : Verdict.unknown("no quorum");
             };
-            try (ServerGateway server = sim.network().gateways("tester", sim.newProcess("tester")).forOperations(sim.key("db2"));
-                    SuperReadOnlyPermit permit = WriteGate.permitClearingSuperReadOnly(server, journal, Verdict::allowed)) {
+            try (ServerGateway server = sim.network()
+                            .gateways("tester", sim.newProcess("tester"))
+                            .forOperations(sim.key("db2"));
+                    SuperReadOnlyPermit permit =
+                            WriteGate.permitClearingSuperReadOnly(server, journal, Verdict::allowed)) {
                 assertThat(permit.mayClear().isAllowed()).isEqualTo(isAllowed);
             } catch (ServerException e) {
                 throw new AssertionError(e);

@@ -1,7 +1,5 @@
 package io.quorate.control.act.operations.run;
 
-import io.quorate.adapters.mysql.SuperReadOnlyPermit;
-import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.BinaryLogs;
 import io.quorate.adapters.mysql.ChannelOption;
 import io.quorate.adapters.mysql.ChannelSettings;
@@ -16,8 +14,10 @@ import io.quorate.adapters.mysql.ServerGateways;
 import io.quorate.adapters.mysql.ServerLifecycle;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.SourceChange;
+import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.TransactionHistory;
 import io.quorate.adapters.mysql.WriteClaim;
+import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
@@ -302,11 +302,11 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public void restoreSuperReadOnly() throws ServerException {
-server.beginCall("restoreSuperReadOnly");
-}
+            server.beginCall("restoreSuperReadOnly");
+        }
 
-@Override
-public void makeWritable(WritePermit permit) throws ServerException {
+        @Override
+        public void makeWritable(WritePermit permit) throws ServerException {
             server.beginCall("setReadOnly false");
             server.setReadOnly(false);
         }
@@ -349,7 +349,8 @@ public void makeWritable(WritePermit permit) throws ServerException {
         }
 
         @Override
-        public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit) throws ServerException {
+        public void disableEvents(List<ScheduledEvents.Name> events, SuperReadOnlyPermit permit)
+                throws ServerException {
             server.beginCall("disableEvents " + events);
         }
 

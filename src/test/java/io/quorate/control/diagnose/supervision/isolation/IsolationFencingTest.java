@@ -1,12 +1,12 @@
 package io.quorate.control.diagnose.supervision.isolation;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.adapters.hooks.HookResult;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.keys.Key;

@@ -1,9 +1,9 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.adapters.mysql.ReplyTimeout;
 import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
-import io.quorate.adapters.mysql.ReplyTimeout;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.LoweredTimeouts;

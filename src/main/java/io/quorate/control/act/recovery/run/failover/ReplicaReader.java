@@ -1,7 +1,7 @@
 package io.quorate.control.act.recovery.run.failover;
 
-import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.ReplyTimeout;
+import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;

@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.run.semisync;
 
-import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
@@ -11,6 +10,7 @@ import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
+import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
 import io.quorate.control.act.operations.plan.ClientStep;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -242,7 +242,8 @@ public final class SemiSyncExecutor {
         InstanceKey server = steps.getFirst().key();
         changedServers.add(server);
         stepGuard = owner.guard().and(() -> owner.mayChange().apply(server));
-        PlanReport report = new PlanExecutor(writers, services.tasks(), new SuperReadOnlyJournal(services.log(), services.tasks()))
+        PlanReport report = new PlanExecutor(
+                        writers, services.tasks(), new SuperReadOnlyJournal(services.log(), services.tasks()))
                 .run(
                         Plan.of(Stage.of(
                                 "Maintain semi-sync", new ServerSteps(server, ServerSteps.FailurePolicy.ABORT, steps))),

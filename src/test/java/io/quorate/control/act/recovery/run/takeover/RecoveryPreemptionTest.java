@@ -1,6 +1,5 @@
 package io.quorate.control.act.recovery.run.takeover;
 
-import io.quorate.adapters.mysql.TestPermits;
 import static io.quorate.control.act.recovery.run.takeover.TakeoverFixture.result;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.adapters.mysql.ReplicationThreads;
 import io.quorate.adapters.mysql.ServerWriter;
 import io.quorate.adapters.mysql.TestClaims;
+import io.quorate.adapters.mysql.TestPermits;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
