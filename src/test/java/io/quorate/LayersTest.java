@@ -15,7 +15,7 @@ import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.tags.ReservedTags;
-import io.quorate.control.act.operations.executor.WriteGate;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.Annotations;
 import io.quorate.model.RecordEntry;
 import java.io.File;
@@ -81,15 +81,16 @@ class LayersTest {
             consensus.raft.actor: consensus.raft.core consensus.journal
             control.observe.probing: adapters.mysql
             consensus.audit: consensus.statemachine consensus.log
+            control.act.gate: control.act.operations.plan adapters.mysql consensus.statemachine
             control.act.operations: control.act.operations.plan adapters.mysql consensus.statemachine consensus.log \
-                consensus.audit control.act.gate.erase
-            control.act.recovery.run: control.diagnose.analysis control.act.operations.plan \
+                consensus.audit control.act.gate control.act.gate.erase
+            control.act.recovery.run: control.act.gate control.diagnose.analysis control.act.operations.plan \
                 control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.hooks adapters.kv \
                 adapters.mysql control.act.operations consensus.log consensus.audit
             control.observe.readmodel: control.diagnose.analysis consensus.statemachine consensus.log
             control.act.reconcile.plan: control.diagnose.analysis control.act.operations.plan \
                 control.act.recovery.plan control.diagnose.policy consensus.statemachine
-            control.act.reconcile: control.act.reconcile.plan control.diagnose.analysis control.act.operations.plan \
+            control.act.reconcile: control.act.gate control.act.reconcile.plan control.diagnose.analysis control.act.operations.plan \
                 control.act.recovery.plan control.diagnose.policy consensus.statemachine adapters.mysql \
                 control.act.operations control.act.recovery.run control.observe.readmodel consensus.log \
                 consensus.audit

@@ -20,7 +20,7 @@ import io.quorate.control.act.reconcile.Reconciler;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.RecoveryServices;
 import io.quorate.control.act.recovery.run.control.RecoveryRunner;
-import io.quorate.control.act.recovery.run.takeover.ResumedTakeover;
+import io.quorate.control.act.recovery.run.takeover.TakeoverConvergence;
 import io.quorate.control.act.recovery.run.takeover.TakeoverService;
 import io.quorate.control.diagnose.supervision.LastKnownTopology;
 import io.quorate.control.diagnose.supervision.SupervisionServices;
@@ -118,7 +118,7 @@ public final class ControlPlane {
                 dependencies.proxyKinds());
         this.runner = new RecoveryRunner(
                 services,
-                ResumedTakeover.factory(
+                TakeoverConvergence.factory(
                         takeoverPolicy,
                         key -> dependencies.readModel().lookupView().member(key).map(Member::observation)));
         RightsCheck rights = new CurrentRights(

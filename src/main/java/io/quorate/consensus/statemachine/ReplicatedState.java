@@ -8,8 +8,11 @@ import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecordEntry;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.intent.ClusterIntent;
+import io.quorate.model.intent.ClusterRecord;
 import io.quorate.model.intent.WritesIntent;
 import io.quorate.model.intent.WritesToRestore;
 import java.util.HashSet;
@@ -122,6 +125,34 @@ public record ReplicatedState(
     /** The intent that has an entry for the server, or names it as the primary. */
     public Optional<ClusterIntent> intentOf(InstanceKey server) {
         return clusterIntents().changing(server).or(() -> clusterIntents().ofPrimary(server));
+    }
+
+    public ClusterRecord clusterRecord(InstanceKey primary) {
+        return clusterRecord(primary, clusterIntents().ofPrimary(primary));
+    }
+
+    /** Once the recovery has published a successor, the intent is no longer kept under the server that has failed. */
+    public ClusterRecord clusterRecord(RecoveryRecord recovery) {
+        InstanceKey failed = recovery.failure().key();
+        return clusterRecord(
+                failed,
+                clusterIntents()
+                        .of(recovery, recoveries)
+                        .or(() -> clusterIntents().ofPrimary(failed)));
+    }
+
+    private ClusterRecord clusterRecord(InstanceKey primary, Optional<ClusterIntent> stored) {
+        ClusterIntent intent = stored.orElseGet(() -> ClusterIntent.empty(primary, ""));
+        ServerStatuses all = recoveries.serverStatuses();
+        Stream<ServerStatus> ofServers = Stream.concat(Stream.of(primary), intent.servers().keySet().stream())
+                .flatMap(server -> all.of(server).stream());
+        Stream<ServerStatus> leftBehind = Stream.of(primary, intent.primary()).flatMap(all::findByPrimary);
+        return new ClusterRecord(
+                primary,
+                recordOf(primary),
+                writesOf(primary),
+                intent,
+                Stream.concat(ofServers, leftBehind).distinct().toList());
     }
 
     /** Empty unless a recovery has set the server read-only as its primary. It knows only the recoveries that have ended. */

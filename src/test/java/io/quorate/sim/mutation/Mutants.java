@@ -74,7 +74,7 @@ public final class Mutants {
                             "new Step.SetReadOnly(primary.key(), true, true, timeout),",
                             ""),
                     new Patch(
-                            "control/act/operations/executor/WriteGate",
+                            "control/act/gate/WriteGate",
                             "return other.readStatus().isReadOnly()",
                             "return other.readStatus() != null")),
             new Mutant(

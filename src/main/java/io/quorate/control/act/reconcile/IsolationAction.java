@@ -8,18 +8,18 @@ import io.quorate.consensus.statemachine.MetadataChange;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecordChange.RemoveEntry;
 import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.gate.Readings;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.reconcile.plan.IsolationRules;
 import io.quorate.control.act.reconcile.plan.IsolationRules.Decision;
 import io.quorate.control.act.reconcile.plan.ServerRepair;
@@ -102,9 +102,7 @@ final class IsolationAction {
             try {
                 // Check again, because an operation may have changed the server before the lock was taken.
                 decision = probeAndDecide(gateway, otherServers);
-                return decision == Decision.MAKE_WRITABLE
-                        ? makeWritable(lock.id(), now)
-                        : decision == Decision.OBSOLETE;
+                return decision == Decision.MAKE_WRITABLE ? makeWritable(lock.id()) : decision == Decision.OBSOLETE;
             } finally {
                 // No need to wait: if the unlock is never committed, the lock expires.
                 var _ = services.log().propose(new MetadataChange.UnlockServers(new TreeSet<>(List.of(lock.id()))));
@@ -122,7 +120,7 @@ final class IsolationAction {
         return decision;
     }
 
-    private boolean makeWritable(long lockId, Instant checkedAt) {
+    private boolean makeWritable(long lockId) {
         List<Step> steps = new ArrayList<>();
         if (repair.fence().hadSemiSync()) {
             steps.add(new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true));
@@ -132,8 +130,7 @@ final class IsolationAction {
                 Stage.of("End the isolation fence", new ServerSteps(key, ServerSteps.FailurePolicy.ABORT, steps)));
         StepGuard guard =
                 () -> Verdict.refusedIf(!mayChangeServer(lockId), "its lock has ended, or a recovery has begun");
-        WriteGate gate = WriteGate.requiring(
-                () -> WriteRequirements.asProbed(repair.cluster(), key).notRestartedSince(checkedAt));
+        WriteGate gate = WriteGate.of(services.log()::state, Readings.ofProbes(repair.cluster()));
         try (ServerWriters writers = services.writers(WriteClaim.Kind.OPERATION, IsolationFence.TAG, lease, guard)) {
             PlanReport report =
                     new PlanExecutor(writers, services.tasks()).run(plan, guard, step -> {}, Eraser.NONE, gate);

@@ -7,6 +7,7 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.jdbc.RecordingWriter;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.Checked;

@@ -1,6 +1,7 @@
 package io.quorate.control.act.operations.executor;
 
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Position;
 import io.quorate.control.act.operations.plan.ServerSteps;
@@ -55,6 +56,7 @@ public final class PlanExecutor {
 
     /** Runs a plan that may delete a server's data or binary logs, or make a server writable. */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener, Eraser eraser, WriteGate gate) {
+        gate.expect(plan);
         ServerStepsRun.Context context = new ServerStepsRun.Context(
                 writers, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore, eraser, gate, plan);
         PlanReport report = runStages(plan, context);

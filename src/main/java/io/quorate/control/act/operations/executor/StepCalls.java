@@ -8,6 +8,7 @@ import io.quorate.adapters.mysql.SuperReadOnlyPermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.plan.BinlogStep;
 import io.quorate.control.act.operations.plan.ChannelStep;
 import io.quorate.control.act.operations.plan.Checked;
@@ -371,7 +372,7 @@ final class StepCalls {
 
     private void setReadOnly(Step.SetReadOnly step) throws ServerException, StepFailure {
         if (!step.readOnly()) {
-            WriteGate.Context plan = new WriteGate.Context(context.connections()::to, tasks, context.plan());
+            WriteGate.Context plan = new WriteGate.Context(context.connections()::to, tasks);
             StepFailure.require(context.gate().open(connection, plan, this::askGuardAgain));
         } else if (step.isForced()) {
             ForcedReadOnly.set(

@@ -3,6 +3,7 @@ package io.quorate.control.act.operations.executor;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.log.ReplicatedLog;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.ClearedSuperReadOnly;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;

@@ -62,11 +62,6 @@ public interface Operation {
         return false;
     }
 
-    /** The conditions under which an automatic operation makes its server writable; empty if it must not. */
-    default Optional<WriteRequirements> writeRequirements(Topology probedTopology) {
-        return Optional.empty();
-    }
-
     /** Returns a plan or a refusal. Must be a pure function of the context. */
     PlanningResult plan(PlanContext planContext);
 }

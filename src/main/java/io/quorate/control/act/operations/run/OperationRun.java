@@ -6,6 +6,8 @@ import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.consensus.statemachine.Claims;
 import io.quorate.consensus.statemachine.RecoveryHistory;
+import io.quorate.control.act.gate.Readings;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.gate.erase.Erasure;
 import io.quorate.control.act.operations.executor.ClaimGuard;
 import io.quorate.control.act.operations.executor.Eraser;
@@ -16,7 +18,6 @@ import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.AccountCheck;
 import io.quorate.control.act.operations.plan.Checked;
 import io.quorate.control.act.operations.plan.Operation;
@@ -363,10 +364,7 @@ final class OperationRun {
     private WriteGate writeGate(Topology probedTopology) {
         return operation.isOrderToMakeWritable()
                 ? WriteGate.onOperatorsOrder()
-                : operation
-                        .writeRequirements(probedTopology)
-                        .map(required -> WriteGate.requiring(() -> required))
-                        .orElseGet(WriteGate::closed);
+                : WriteGate.of(services.log()::state, Readings.ofProbes(probedTopology));
     }
 
     private void onStep(StepReport step) {

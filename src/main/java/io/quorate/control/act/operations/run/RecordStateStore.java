@@ -2,10 +2,10 @@ package io.quorate.control.act.operations.run;
 
 import io.quorate.consensus.log.RecordWriter;
 import io.quorate.consensus.statemachine.Outcome;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.StepFailure;
 import io.quorate.control.act.operations.executor.StepStateStore;
 import io.quorate.control.act.operations.executor.SuperReadOnlyJournal;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.EquivalentCoordinates.ServerCoordinates;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.DataErrors;

@@ -5,7 +5,6 @@ import io.quorate.control.act.operations.plan.Operation;
 import io.quorate.control.act.operations.plan.OperationScope;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.operations.plan.move.Compatibility;
 import io.quorate.control.act.operations.plan.server.SwitchReadOnly;
 import io.quorate.control.act.recovery.plan.converge.NextAction;
@@ -185,11 +184,6 @@ final class PrimaryWritesRule {
         @Override
         public OperationScope scope(Topology knownTopology) {
             return PrimaryWrites.scope(intent, knownTopology);
-        }
-
-        @Override
-        public Optional<WriteRequirements> writeRequirements(Topology probedTopology) {
-            return Optional.of(PrimaryWrites.requirements(intent, probedTopology));
         }
 
         @Override

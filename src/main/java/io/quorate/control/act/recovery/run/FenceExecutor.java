@@ -202,20 +202,23 @@ public final class FenceExecutor {
     }
 
     /**
-     * Fences a candidate that became unreachable during its promotion and may be writable. The fence is first proposed
-     * to the Raft log, where it precedes the promotion of any other candidate, and is then applied to the server in the
-     * background.
+     * Fences a candidate that became unreachable during its promotion and may be writable. Waits for the fence's commit,
+     * which precedes the promotion of any other candidate. The fence is then applied in the background, even if that commit has failed.
      */
-    public void fenceCandidate(RecoveryContext context, InstanceKey candidate, Plan fencingPlan) {
-        var _ = new StatusWriter(context.services().log(), context.tasks())
-                .commit(context.request().uid(), candidate, ServerStatus.Event.FENCE, candidateFenceMessage(candidate))
-                .whenComplete((outcome, failure) -> {
-                    if (failure != null) {
-                        context.record("Failed to store the fence of " + candidate
-                                + "; check that it is read-only when it returns: " + failure.getMessage());
-                    }
-                    fence(context, fencingPlan);
-                });
+    public Verdict fenceCandidate(RecoveryContext context, InstanceKey candidate, Plan fencingPlan) {
+        Verdict stored = context.tasks()
+                .await(new StatusWriter(context.services().log(), context.tasks())
+                        .commit(
+                                context.request().uid(),
+                                candidate,
+                                ServerStatus.Event.FENCE,
+                                candidateFenceMessage(candidate))
+                        .handle((_, failure) -> failure == null
+                                ? Verdict.allowed()
+                                : Verdict.unknown(
+                                        "failed to store the fence of " + candidate + ": " + failure.getMessage())));
+        fence(context, fencingPlan);
+        return stored;
     }
 
     /** Waits briefly until no other task of this node is fencing the server. */

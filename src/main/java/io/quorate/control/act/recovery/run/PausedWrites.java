@@ -2,26 +2,24 @@ package io.quorate.control.act.recovery.run;
 
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.consensus.statemachine.RecoveryHistory;
-import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.gate.Readings;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.converge.NextAction;
 import io.quorate.control.act.recovery.plan.converge.PrimaryWrites;
-import io.quorate.model.Acknowledgers;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
+import io.quorate.model.intent.ClusterRecord;
 import io.quorate.model.intent.WritesIntent;
 import io.quorate.model.intent.WritesToRestore;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -42,46 +40,33 @@ public record PausedWrites(RecoveryContext context) {
      */
     public record Result(boolean isRestored, String description, Optional<String> interruption) {}
 
-    /** @param possibleWriters the candidates to which the statement that makes them writable may have been sent */
-    public WriteRequirements requirements(Instant pausedAt, Collection<InstanceKey> possibleWriters) {
-        WriteRequirements required = WriteRequirements.sameServer(
-                        context.request().topology(), primary())
-                .notRestartedSince(pausedAt)
-                .withOtherWriters(possibleWriters, WriteRequirements.Proof.READ_ONLY);
-        // A takeover leaves the primary's semi-sync on, but an isolated node that fences the server turns it off.
-        boolean isLossless = context.services()
-                .log()
-                .state()
-                .recordOf(primary())
-                .get(Acknowledgers.class)
-                .filter(Acknowledgers::isGuaranteed)
-                .isPresent();
-        return context.request().isTakeover() && isLossless ? required.withSemiSync() : required;
-    }
-
     /**
      * A takeover removes the entry itself, because a late statement can set the primary read-only again.
      *
      * @param plan empty if there are no writes to restore
      * @param retryTime how long to repeat a failed attempt, unless a failover waits to replace the primary
      */
-    public Result restore(Plan plan, WriteRequirements required, StepGuard guard, Duration retryTime) {
+    public Result restore(Plan plan, StepGuard guard, Duration retryTime) {
+        return restore(plan, Readings.ofIdentities(context.request().topology()), guard, retryTime);
+    }
+
+    private Result restore(Plan plan, Readings readings, StepGuard guard, Duration retryTime) {
         if (plan.isEmpty()) {
             return left(" is left as it is, because the takeover has no writes to restore");
         }
-        if (history().serverStatuses().isFenced(primary())) {
+        if (context.clusterRecord().isFenced(primary())) {
             return left(
                     " is fenced and is not made writable again; bring its successor back, or run release-fence and set-writeable on it");
         }
-        Supplier<Result> attempts = () -> restoreUntil(context.tasks().deadline(retryTime), plan, required, guard);
+        Supplier<Result> attempts = () -> restoreUntil(context.tasks().deadline(retryTime), plan, readings, guard);
         return context.request().isTakeover()
                 ? context.services().activity().whileAwaiting(primary(), attempts)
                 : attempts.get();
     }
 
-    private Result restoreUntil(Deadline deadline, Plan plan, WriteRequirements required, StepGuard guard) {
+    private Result restoreUntil(Deadline deadline, Plan plan, Readings readings, StepGuard guard) {
         while (true) {
-            WriteGate gate = WriteGate.requiring(() -> required);
+            WriteGate gate = context.writeGate(readings);
             PlanReport report = context.run(plan, guard, gate);
             if (report.failures().isEmpty()) {
                 if (!context.request().isTakeover()) {
@@ -91,7 +76,7 @@ public record PausedWrites(RecoveryContext context) {
             }
             if (gate.refusedFor(WriteGate.Cause.RESTARTED).isPresent()) {
                 // It may have lost transactions and its semi-sync settings, so the rules for any restart apply.
-                if (context.request().isTakeover() && required.otherWriters().isEmpty()) {
+                if (context.request().isTakeover() && gate.otherWriters().isEmpty()) {
                     cancel();
                 }
                 return left(" has restarted, and is not made writable; check it, and run set-writeable");
@@ -117,10 +102,13 @@ public record PausedWrites(RecoveryContext context) {
      *
      * @return empty if the primary has no entry, is fenced or is writable
      */
-    public Optional<Result> restoreIfRecorded(Topology knownTopology, Collection<InstanceKey> possibleWriters) {
-        WritesIntent intent = intent().map(derived -> derived.withPossibleWriters(possibleWriters))
+    public Optional<Result> restoreIfRecorded(Topology knownTopology) {
+        ClusterRecord cluster = context.clusterRecord();
+        WritesIntent intent = cluster.writes()
+                .map(writes -> writes.withPossibleWriters(
+                        cluster.fencedSince(firstAttempt().id())))
                 .orElse(null);
-        if (intent == null || history().serverStatuses().isFenced(primary())) {
+        if (intent == null || cluster.isFenced(primary())) {
             return Optional.empty();
         }
         Topology servers = context.probes()
@@ -143,11 +131,7 @@ public record PausedWrites(RecoveryContext context) {
         return Optional.of(new PrimaryWrites(intent, planContext)
                 .planReopening()
                 .fold(
-                        ready -> restore(
-                                ready.plan(),
-                                PrimaryWrites.requirements(intent, servers),
-                                context.guard(),
-                                Duration.ZERO),
+                        ready -> restore(ready.plan(), Readings.ofProbes(servers), context.guard(), Duration.ZERO),
                         refusal -> left(" was not made writable again: " + refusal.reason() + ". " + describeWait())));
     }
 
@@ -157,7 +141,7 @@ public record PausedWrites(RecoveryContext context) {
      * @param probe probes at least the given servers
      */
     public Verdict mayResume(Function<List<InstanceKey>, Topology> probe) {
-        WritesIntent intent = intent().orElse(null);
+        WritesIntent intent = context.clusterRecord().writes().orElse(null);
         if (intent == null) {
             return Verdict.refused("the tag " + WritesToRestore.TAG + " has been removed");
         }
@@ -224,7 +208,7 @@ public record PausedWrites(RecoveryContext context) {
         // Only the record of an interrupted attempt may still name the candidate that it has opened.
         boolean hasLostCandidate = !own.isPlanned()
                 && own.intent().flatMap(RecoveryIntent::successor).isEmpty();
-        long id = (hasLostCandidate ? history().attemptsUpTo(own).get(0) : own).id();
+        long id = (hasLostCandidate ? firstAttempt() : own).id();
         return context.tasks()
                 .await(context.records().put(primary(), new WritesToRestore(id, since, needsSemiSync)))
                 .objection();
@@ -235,9 +219,10 @@ public record PausedWrites(RecoveryContext context) {
         context.records().remove(primary(), WritesToRestore.class);
     }
 
-    private Optional<WritesIntent> intent() {
-        ReplicatedState state = context.services().log().state();
-        return state.writesOf(primary());
+    private RecoveryRecord firstAttempt() {
+        return history()
+                .attemptsUpTo(history().recovery(context.request().uid()).orElseThrow())
+                .getFirst();
     }
 
     private InstanceKey primary() {

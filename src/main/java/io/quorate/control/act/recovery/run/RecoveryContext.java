@@ -10,7 +10,9 @@ import io.quorate.consensus.statemachine.ClusterChange.RenameCluster;
 import io.quorate.consensus.statemachine.Outcome;
 import io.quorate.consensus.statemachine.RecoveryChange.CompleteHooks;
 import io.quorate.consensus.statemachine.RecoveryChange.PublishSuccessor;
-import io.quorate.consensus.statemachine.ServerStatuses;
+import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.gate.Readings;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.Eraser;
 import io.quorate.control.act.operations.executor.LeaderLease;
 import io.quorate.control.act.operations.executor.PlanExecutor;
@@ -19,7 +21,6 @@ import io.quorate.control.act.operations.executor.ServerConnections;
 import io.quorate.control.act.operations.executor.ServerWriters;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.operations.executor.StepReport;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.Step;
 import io.quorate.control.act.recovery.plan.RecoveryPolicy;
@@ -29,8 +30,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Restarts;
-import io.quorate.model.ServerStatus;
 import io.quorate.model.Verdict;
+import io.quorate.model.intent.ClusterRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -67,6 +68,7 @@ public final class RecoveryContext implements AutoCloseable {
     private final ServerWriters writers;
     private final FailedServerPing failedServerPing;
     private final PlanExecutor executor;
+    private final WriteGate writeGate;
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
     private final AtomicInteger activeBackgroundRuns = new AtomicInteger();
     private final CompletableFuture<String> preemption = new CompletableFuture<>();
@@ -95,6 +97,7 @@ public final class RecoveryContext implements AutoCloseable {
                         .flatMap(member -> member.observation().failure())
                         .filter(ProbeFailure::isUnreachable)
                         .isPresent());
+        this.writeGate = WriteGate.ofRecovery(services.log()::state, request.uid(), request.isForced());
         this.executor = new PlanExecutor(
                 writers, tasks, LoweredTimeouts.forStartsIn(request.topology().name(), services));
     }
@@ -209,13 +212,11 @@ public final class RecoveryContext implements AutoCloseable {
         return Restarts.isReadOnlyAfterRestart(server, Duration.between(firstAttemptAt(), tasks.instant()));
     }
 
-    /** The former primaries and candidates of this cluster that are fenced, and so may be writable. */
-    public List<InstanceKey> fencedServers() {
-        ServerStatuses statuses = services.log().state().recoveries().serverStatuses();
-        return statuses.findByPrimary(request.failure().key())
-                .map(ServerStatus::key)
-                .filter(statuses::isFenced)
-                .toList();
+    /** The cluster's record, with this recovery's part of the intent. For the recovery's own thread, once it is registered. */
+    public ClusterRecord clusterRecord() {
+        ReplicatedState state = services.log().state();
+        return state.clusterRecord(state.recoveries().recovery(request.uid()).orElseThrow())
+                .with(intent().current());
     }
 
     // Reading servers
@@ -290,7 +291,12 @@ public final class RecoveryContext implements AutoCloseable {
      * must run even after this node has lost its leadership.
      */
     public PlanReport run(Plan plan, StepGuard replacementGuard) {
-        return run(plan, replacementGuard, WriteGate.closed());
+        return run(plan, replacementGuard, writeGate);
+    }
+
+    /** The gate for a plan that rests on these readings. */
+    public WriteGate writeGate(Readings readings) {
+        return writeGate.after(readings);
     }
 
     /** Runs a plan that makes a server writable. */

@@ -36,20 +36,30 @@ public record InterruptedPromotion(
         boolean isPublished,
         boolean hasRestarted) {
 
-    public enum Verdict {
-        /** The candidate is the primary, or may have been. Choosing another server could lose its writes. */
-        PROMOTED,
-        /** The candidate still replicates, and has taken no writes. */
-        NOT_PROMOTED,
-        /** The candidate does not answer, and no other server shows how far it got. It may be writable. */
-        UNKNOWN
+    /** @param probed fresh probes of all servers of the takeover */
+    public static InterruptedPromotion ofTakeover(RecoveryRecord takeover, Topology probed, boolean isPublished) {
+        InstanceKey target = candidateOf(takeover);
+        return new InterruptedPromotion(
+                takeover,
+                probed,
+                probed.member(target).filter(Member::isLastCheckValid).flatMap(Member::instance),
+                () -> probed.members().stream()
+                        .filter(member ->
+                                member.isLastCheckValid() && !member.key().equals(target))
+                        .flatMap(member -> member.instance().stream())
+                        .toList(),
+                isPublished,
+                probed.member(target)
+                        .filter(member -> Restarts.mayHaveStartedAfter(member.observation(), takeover.startedAt()))
+                        .isPresent());
     }
 
-    public Verdict verdict() {
+    /** For a failover, {@link InterruptedFailover} may still rule out a promoted candidate. */
+    public PrimaryChoice choice() {
         if (recovery.isPlanned() ? hasTakenOver() : hasReplacedPrimary()) {
-            return Verdict.PROMOTED;
+            return new PrimaryChoice.Promoted(probe, restartLoss(), Optional.empty(), List.of());
         }
-        return probe.isPresent() ? Verdict.NOT_PROMOTED : Verdict.UNKNOWN;
+        return probe.isPresent() ? new PrimaryChoice.NotPromoted() : new PrimaryChoice.Unknown();
     }
 
     private boolean hasReplacedPrimary() {
@@ -119,7 +129,7 @@ public record InterruptedPromotion(
     }
 
     /** Why a promoted candidate that has restarted must not take writes; empty if no other server shows a loss. */
-    public Optional<String> restartLoss() {
+    private Optional<String> restartLoss() {
         return probe.filter(server -> hasRestarted && server.isReadOnly()).stream()
                 .flatMap(server -> others.get().stream().flatMap(other -> describeLoss(server, other).stream()))
                 .findFirst();
@@ -140,7 +150,7 @@ public record InterruptedPromotion(
     }
 
     /** Whether the recovery has repointed a replica to the candidate, or an earlier replica of it may hold the only copy of a commit. */
-    public boolean isNeededForReplicas() {
+    boolean isNeededForReplicas() {
         List<InstanceKey> moved = recovery.intent().orElseThrow().stoppedReplicas();
         boolean mayHaveWrites =
                 isPublished || probe.filter(Instance::isReadOnly).isEmpty();
@@ -169,6 +179,10 @@ public record InterruptedPromotion(
     }
 
     private InstanceKey candidate() {
+        return candidateOf(recovery);
+    }
+
+    private static InstanceKey candidateOf(RecoveryRecord recovery) {
         return recovery.intent()
                 .flatMap(RecoveryRecord.RecoveryIntent::successor)
                 .orElseThrow();

@@ -9,7 +9,6 @@ import io.quorate.control.act.operations.plan.RefusalCode;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.WritabilityAdjustment;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Resume;
 import io.quorate.control.act.recovery.plan.converge.NextAction.Run;
@@ -56,12 +55,6 @@ public final class PrimaryWrites {
                         .filter(Member::isLastCheckValid)
                         .map(Member::key)
                         .toList());
-    }
-
-    public static WriteRequirements requirements(WritesIntent intent, Topology probedTopology) {
-        return WriteRequirements.asProbed(probedTopology, intent.primary())
-                .notRestartedSince(intent.writes().since())
-                .withOtherWriters(intent.possibleWriters(), WriteRequirements.Proof.READ_ONLY);
     }
 
     /** Answers with {@link Run}, {@link Resume} or {@link Wait}. */

@@ -76,11 +76,6 @@ public record TakeoverPlan(
         return pair.targetChannel().usesGtid();
     }
 
-    /** Orchestrator's name for the way replicas are repointed. */
-    public String recoveryMethodName() {
-        return isByGtid() ? "MasterRecoveryGTID" : "NotMasterRecovery";
-    }
-
     /**
      * Whether the read-only primary rejects every write. MariaDB's {@code read_only} does not stop privileged accounts.
      */

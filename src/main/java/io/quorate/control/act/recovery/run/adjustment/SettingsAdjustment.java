@@ -1,13 +1,10 @@
 package io.quorate.control.act.recovery.run.adjustment;
 
-import io.quorate.consensus.statemachine.FormerPrimaries;
-import io.quorate.consensus.statemachine.ReplicatedState;
+import io.quorate.control.act.gate.Readings;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.PlanContext;
 import io.quorate.control.act.operations.plan.PlanningResult;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.adjustment.Adjustment;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
@@ -18,10 +15,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.intent.RequiredGtids;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,15 +94,7 @@ public final class SettingsAdjustment implements Procedure {
     }
 
     private ProcedureResult apply(Plan plan, Topology probedTopology) {
-        PlanReport report = context.run(
-                plan,
-                context.guard(),
-                WriteGate.requiring(() -> WriteRequirements.asProbed(probedTopology, primary)
-                        .holding(requiredGtids(probedTopology))
-                        .withOtherWriters(context.fencedServers(), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)
-                        .withOtherWriters(departedMembers(probedTopology), WriteRequirements.Proof.READ_ONLY)
-                        .withOtherWriters(
-                                formerPrimaries(probedTopology), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE)));
+        PlanReport report = context.run(plan, context.guard(), context.writeGate(Readings.ofProbes(probedTopology)));
         progress.addParticipants(report);
         report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.guardRejection().isPresent()) {
@@ -127,53 +113,6 @@ public final class SettingsAdjustment implements Procedure {
                         server.map(instance -> instance.binaryLog().coordinates())
                                 .orElse(BinlogCoordinates.NONE)),
                 Optional.empty());
-    }
-
-    /** If no replica follows the primary, an operator may have promoted a member that has left its topology. */
-    private List<InstanceKey> departedMembers(Topology topology) {
-        ReplicatedState state = context.services().log().state();
-        return state
-                .clusters()
-                .findByMember(primary)
-                .filter(cluster -> topology.replicasOf(primary).stream().noneMatch(Member::isReplicating))
-                .stream()
-                .flatMap(cluster -> cluster.members().stream())
-                .filter(key ->
-                        topology.member(key).isEmpty() && state.fleet().known().contains(key))
-                .toList();
-    }
-
-    /** Clients may still write to a former primary that restarts writable. The reconciler sets it read-only at its next probe. */
-    private List<InstanceKey> formerPrimaries(Topology topology) {
-        ReplicatedState state = context.services().log().state();
-        Stream<InstanceKey> members = topology.members().stream()
-                .filter(member -> FormerPrimaries.isKeptReadOnly(state, member.observation()))
-                .map(Member::key);
-        // A takeover may have attached such a server after its last probe.
-        Stream<InstanceKey> leftBehind = state.recoveries()
-                .serverStatuses()
-                .findByPrimary(primary)
-                .filter(status -> status.isLeftBehind() && status.role() != ServerStatus.Role.REPLICA)
-                .map(ServerStatus::key)
-                .filter(key ->
-                        topology.member(key).isEmpty() && state.fleet().known().contains(key));
-        return Stream.concat(members, leftBehind).toList();
-    }
-
-    private Optional<GtidSet> requiredGtids(Topology probedTopology) {
-        Optional<GtidSet> stored = context.services()
-                .log()
-                .state()
-                .clusterIntents()
-                .requiredOf(primary)
-                .map(RequiredGtids::set);
-        return probedTopology
-                .member(primary)
-                .flatMap(Member::instance)
-                .flatMap(server -> server.gtid().executed())
-                .map(executed -> stored.filter(
-                                required -> !context.request().isForced() && !executed.contains(required))
-                        .orElse(executed));
     }
 
     private ProcedureResult unsuccessful(String reason) {

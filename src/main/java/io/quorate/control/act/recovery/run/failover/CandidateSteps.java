@@ -97,17 +97,18 @@ final class CandidateSteps {
     }
 
     /**
-     * Fences a candidate that may have become writable before it failed. The fence is applied in the background, so
-     * that a hung server cannot delay the recovery.
+     * Fences a candidate that may have become writable before it failed. Waits only until the fence is in the cluster's record,
+     * where the write gate finds it, so that a hung server cannot delay the recovery.
      */
-    void fencePossiblyWritableCandidate(InstanceKey candidate, String reason) {
+    void fencePossiblyWritableCandidate(InstanceKey candidate, String reason) throws FailoverAborted {
         state.lostCandidates.add(candidate);
         state.fencedCandidates.add(candidate);
         state.progress.addLostReplica(candidate, reason);
-        context.services()
+        FailoverAborted.throwIfInterrupted(context.services()
                 .activity()
                 .fences()
-                .fenceCandidate(context, candidate, state.fencing().fence(candidate));
+                .fenceCandidate(context, candidate, state.fencing().fence(candidate))
+                .objection());
     }
 
     void recordNotPromoted(String reason) {

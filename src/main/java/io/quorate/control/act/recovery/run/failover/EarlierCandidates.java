@@ -4,7 +4,10 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.control.act.recovery.plan.Measurement;
 import io.quorate.control.act.recovery.plan.RecoveryPlan;
+import io.quorate.control.act.recovery.plan.converge.InterruptedFailover;
 import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
+import io.quorate.control.act.recovery.plan.converge.PrimaryChoice;
+import io.quorate.control.act.recovery.plan.converge.PrimaryChoice.Promoted;
 import io.quorate.control.act.recovery.plan.failover.AcknowledgerQuorum;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.plan.failover.OpeningPlanner;
@@ -14,20 +17,17 @@ import io.quorate.control.act.recovery.run.IntentWriter;
 import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.RecoveryConvergence;
+import io.quorate.control.act.recovery.run.RecoveryRequest;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.Verdict;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.model.intent.ClusterIntent;
 import io.quorate.model.intent.ServerIntent;
 import java.time.Duration;
@@ -42,7 +42,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The first phase of a {@link PrimaryFailover}: keeps, fences or returns the candidates of earlier attempts. */
+/** The first phase of a {@link PrimaryFailover}: keeps, fences or returns the candidates of earlier attempts, as {@link InterruptedFailover} decides. */
 final class EarlierCandidates {
 
     /** Generous, because a timeout here discards the candidate's catch-up. */
@@ -97,80 +97,69 @@ final class EarlierCandidates {
             return Optional.empty();
         }
 
-        Instance server = probe(key).orElse(null);
-        if (server == null) {
-            dropUnreachable(key);
+        Optional<Instance> probe = probe(key);
+        PrimaryChoice choice = interrupted(key, probe).choice();
+        if (probe.isEmpty()) {
+            dropUnreachable(key, choice);
             return Optional.empty();
         }
-        InterruptedPromotion promotion = promotion(key, Optional.of(server));
-        if (promotion.verdict() == InterruptedPromotion.Verdict.NOT_PROMOTED) {
-            return Optional.empty();
-        }
-        abortIfOldPrimaryTakesWrites(server);
-        Optional<String> missing = intent.earlier()
-                .required()
-                .flatMap(required -> required.missingOn(server))
-                .map(gtids -> key + " lacks transactions that the interrupted recovery had found: " + gtids.toLine());
-        Optional<String> restartLoss =
-                promotion.restartLoss().or(() -> missing.filter(loss -> promotion.hasRestarted()));
-        Optional<PrimaryFailure> withItsReplicas =
-                restartLoss.filter(_ -> promotion.isNeededForReplicas()).flatMap(_ -> withReplicasInPlaceOf(server));
-        withItsReplicas.ifPresent(failure -> state.failure = failure);
-        if (withItsReplicas.isPresent()
-                || ((restartLoss.isPresent() || mayHaveLostOnlyCopy(promotion, key))
-                        && !promotion.isNeededForReplicas())) {
-            String loss = (restartLoss.isPresent() ? " lost" : " may have lost") + " transactions in a restart";
-            state.recordError(key + loss + " during its promotion");
-            fence(key, "it" + loss);
-            return Optional.empty();
-        }
-        if (restartLoss.isEmpty() && missing.isEmpty() && mustChooseAgain(promotion, server)) {
-            context.record(key + " has taken no writes, and replicas have gone back to " + state.failure.failed()
-                    + "; choosing again");
-            state.progress.addParticipant(key);
-            state.hasAbandonedPromotion = true;
-            if (!server.isReadOnly()) {
-                state.fencedCandidates.add(key);
+        switch (choice) {
+            case Promoted promoted -> {
+                return keepUnlessReplaceable(probe.get(), promoted);
             }
+            case PrimaryChoice.Overtaken _ ->
+                throw new FailoverAborted(
+                        Undo.RESTORE_WRITES,
+                        state.failure.failed() + " takes writes, and " + key
+                                + " has taken none; no replica is promoted");
+            case PrimaryChoice.Incomplete(boolean isLossProven) -> fenceAfterRestart(key, isLossProven);
+            case PrimaryChoice.Unused _ -> {
+                context.record(key + " has taken no writes, and replicas have gone back to " + state.failure.failed()
+                        + "; choosing again");
+                state.progress.addParticipant(key);
+                state.hasAbandonedPromotion = true;
+                if (!probe.get().isReadOnly()) {
+                    state.fencedCandidates.add(key);
+                }
+            }
+            case PrimaryChoice.NotPromoted _, PrimaryChoice.Unknown _ -> {}
+        }
+        return Optional.empty();
+    }
+
+    private Optional<ChosenCandidate> keepUnlessReplaceable(Instance server, Promoted promoted) throws FailoverAborted {
+        Optional<PrimaryFailure> withStandIns = withReplicasInPlaceOf(server, promoted.standIns());
+        if (withStandIns.isPresent()) {
+            state.failure = withStandIns.get();
+            fenceAfterRestart(server.key(), /* isLossProven= */ true);
             return Optional.empty();
         }
         ChosenCandidate candidate = keep(server);
-        candidate.restartLoss = restartLoss;
-        candidate.lossDescription = missing.filter(loss -> restartLoss.isEmpty());
-        restartLoss.ifPresent(context::record);
+        candidate.restartLoss = promoted.restartLoss();
+        candidate.lossDescription = promoted.missing();
+        promoted.restartLoss().ifPresent(context::record);
         return Optional.of(candidate);
     }
 
+    private void fenceAfterRestart(InstanceKey candidate, boolean isLossProven) throws FailoverAborted {
+        String loss = (isLossProven ? " lost" : " may have lost") + " transactions in a restart";
+        state.recordError(candidate + loss + " during its promotion");
+        fence(candidate, "it" + loss);
+    }
+
     /**
-     * The failure with the candidate as a lost replica of the old primary, so that its own replicas take part. Empty unless they
-     * show that it has taken no writes, and a successor can get everything that it has lost.
+     * The failure with the candidate as a lost replica of the old primary, so that its own replicas take part. Empty unless a
+     * successor can then get everything that the candidate has lost.
      */
-    private Optional<PrimaryFailure> withReplicasInPlaceOf(Instance candidate) {
-        InstanceKey key = candidate.key();
-        InstanceKey failed = state.failure.failed();
-        List<Instance> replicas = probeOthers(key).stream()
-                .filter(other -> other.upstream().equals(Optional.of(key)))
-                .toList();
-        if (context.request().primaryMayBeRunning()
-                || !context.request().kind().equals(Optional.of(RecoveryKind.PRIMARY))
-                || !intent.current().primary().equals(failed)
-                || !holdsOnlyRequired(candidate.gtid().executed())
-                || !replicas.stream()
-                        .allMatch(replica ->
-                                intent.current().server(replica.key()).isEmpty()
-                                        && holdsOnlyRequired(LostTransactions.receivedGtids(replica)))
-                || replicas.stream()
-                        .noneMatch(replica -> intent.earlier()
-                                .required()
-                                .orElseThrow()
-                                .missingOn(replica)
-                                .isEmpty())) {
+    private Optional<PrimaryFailure> withReplicasInPlaceOf(Instance candidate, List<Instance> replicas) {
+        if (replicas.isEmpty()) {
             return Optional.empty();
         }
+        InstanceKey key = candidate.key();
         Instance asReplica = candidate.withChannels(List.of(replicas.getFirst()
                 .channel()
                 .orElseThrow()
-                .withSourceAndThreads(failed, ThreadState.STOPPED, ThreadState.STOPPED)));
+                .withSourceAndThreads(state.failure.failed(), ThreadState.STOPPED, ThreadState.STOPPED)));
         Topology probed = context.probes()
                 .refreshWith(
                         state.failure.topology(),
@@ -186,82 +175,10 @@ final class EarlierCandidates {
                 : Optional.empty();
     }
 
-    /**
-     * Whether a frozen replica has been started again, as by an interrupted rollback, while the candidate can still go back.
-     * That replica may acknowledge commits of the old primary, which a candidate without a source cannot get.
-     */
-    private boolean mustChooseAgain(InterruptedPromotion promotion, Instance candidate) {
-        InstanceKey failed = state.failure.failed();
-        if (context.request().primaryMayBeRunning()
-                || context.request().kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
-                || !intent.current().primary().equals(failed)
-                || (!candidate.isReadOnly() && !isFenced(candidate.key()))
-                || candidate.semiSync().waitingCommits() > 0
-                || !holdsOnlyRequired(candidate.gtid().executed())) {
-            return false;
-        }
-        List<InstanceKey> frozen =
-                context.request().inheritedIntent().orElseThrow().stoppedReplicas();
-        return !promotion.isNeededForReplicas()
-                && probeOthers(candidate.key()).stream()
-                        .filter(replica -> frozen.contains(replica.key()))
-                        .filter(replica -> replica.upstream().equals(Optional.of(failed)))
-                        .anyMatch(replica -> hasGoneBack(replica, isFenced(candidate.key())));
-    }
-
-    /** A fenced candidate cannot be chosen again, so it is given up only for a primary that the replica has reached. */
-    private boolean hasGoneBack(Instance replica, boolean isCandidateFenced) {
-        ThreadState ioThread = replica.channel().orElseThrow().ioThread();
-        return isCandidateFenced ? ioThread.isRunning() : ioThread != ThreadState.STOPPED;
-    }
-
-    /** Whether a candidate with these transactions is known to have taken no writes. */
-    private boolean holdsOnlyRequired(Optional<GtidSet> executed) {
-        return intent.earlier()
-                .required()
-                .flatMap(required -> executed.map(gtids -> UnreplicatedTransactions.of(gtids, required.set())))
-                .filter(GtidSet::isEmpty)
-                .isPresent();
-    }
-
-    /** The interrupted attempt may have been rolling back. Its candidate has no source, and cannot get the primary's new commits. */
-    private void abortIfOldPrimaryTakesWrites(Instance candidate) throws FailoverAborted {
-        InstanceKey failed = state.failure.failed();
-        if (!candidate.isReadOnly()
-                || !context.request().primaryMayBeRunning()
-                || context.request().primaryCannotWrite()
-                || !intent.current().primary().equals(failed)) {
-            return;
-        }
-        GtidSet executed = candidate.gtid().executed().orElse(null);
-        boolean isAhead = executed != null
-                && probeOthers(candidate.key()).stream()
-                        .flatMap(other -> commitsOfRunningPrimary(other).stream())
-                        .anyMatch(held -> UnreplicatedTransactions.of(executed, held)
-                                        .isEmpty()
-                                && !UnreplicatedTransactions.of(held, executed).isEmpty());
-        if (isAhead) {
-            throw new FailoverAborted(
-                    Undo.RESTORE_WRITES,
-                    failed + " takes writes, and " + candidate.key() + " has taken none; no replica is promoted");
-        }
-    }
-
-    /** The old primary's transactions, if this server shows that it takes writes. A replica can if the leader cannot reach the primary. */
-    private Optional<GtidSet> commitsOfRunningPrimary(Instance server) {
-        InstanceKey failed = state.failure.failed();
-        if (server.key().equals(failed)) {
-            return server.gtid().executed().filter(gtids -> !server.isReadOnly() && !server.isReplica());
-        }
-        return server.channel()
-                .filter(channel ->
-                        channel.source().equals(failed) && channel.ioThread().isRunning())
-                .flatMap(channel -> LostTransactions.receivedGtids(server));
-    }
-
-    private InterruptedPromotion promotion(InstanceKey key, Optional<Instance> probe) {
-        return new InterruptedPromotion(
-                context.request().predecessor().orElseThrow(),
+    private InterruptedFailover interrupted(InstanceKey key, Optional<Instance> probe) {
+        RecoveryRequest request = context.request();
+        InterruptedPromotion promotion = new InterruptedPromotion(
+                request.predecessor().orElseThrow(),
                 state.failure.topology(),
                 probe,
                 () -> probeOthers(key).stream()
@@ -269,6 +186,15 @@ final class EarlierCandidates {
                         .toList(),
                 intent.current().primary().equals(key),
                 probe.filter(context::isReadOnlyAfterRestart).isPresent());
+        return new InterruptedFailover(
+                promotion,
+                context.clusterRecord(),
+                request.primaryMayBeRunning(),
+                /* mayPrimaryCommit= */ request.primaryMayBeRunning() && !request.primaryCannotWrite(),
+                /* mayHoldOnlyCopy= */ state.failure.designatedSuccessor().isEmpty()
+                        && AcknowledgerQuorum.of(state.failure, context.policy())
+                                .filter(quorum -> quorum.members().contains(key))
+                                .isPresent());
     }
 
     /** A replica that has always followed the candidate, or has copied from it earlier, does not show a promotion. */
@@ -280,16 +206,6 @@ final class EarlierCandidates {
                 .filter(entry -> entry.previousSource().equals(Optional.of(candidate))
                         || (entry.isRollback() && entry.interimSources().contains(candidate)))
                 .isPresent();
-    }
-
-    /** Without required GTIDs, nothing shows the loss of a commit that only the candidate had acknowledged. */
-    private boolean mayHaveLostOnlyCopy(InterruptedPromotion promotion, InstanceKey candidate) {
-        return promotion.hasRestarted()
-                && intent.earlier().required().isEmpty()
-                && state.failure.designatedSuccessor().isEmpty()
-                && AcknowledgerQuorum.of(state.failure, context.policy())
-                        .filter(quorum -> quorum.members().contains(candidate))
-                        .isPresent();
     }
 
     /** Adds the replicas that the interrupted attempt did not know to the intent, and plans the candidate's opening. */
@@ -313,8 +229,9 @@ final class EarlierCandidates {
             }
         }
         state.measurement = new Measurement(Map.of(), unreachable, Map.of(), Set.of());
-        boolean wasFenced = isFenced(key);
+        boolean wasFenced = context.clusterRecord().isFenced(key);
         intent.proposeInherited();
+        FailoverAborted.throwIfInterrupted(intent.awaitCommit());
         Instance successor = wasFenced ? probeAfterFence(server) : server;
         ChosenCandidate candidate = new ChosenCandidate(new OpeningPlanner(context.policy())
                 .plan(state.failure, successor, replicas, unreachable, state.acknowledgers.read(key)));
@@ -349,8 +266,7 @@ final class EarlierCandidates {
     }
 
     /** The stored intent ends the candidate's fence, which may have set the candidate read-only since its probe. */
-    private Instance probeAfterFence(Instance candidate) throws FailoverAborted {
-        FailoverAborted.throwIfInterrupted(intent.awaitCommit());
+    private Instance probeAfterFence(Instance candidate) {
         try (FenceExecutor.FenceLock lock =
                 context.services().activity().fences().acquireLock(candidate.key(), context.tasks())) {
             return probe(candidate.key()).orElse(candidate);
@@ -369,13 +285,12 @@ final class EarlierCandidates {
                 Map.of(),
                 Set.of());
         if (state.lostCandidates.contains(candidate) || state.fencedCandidates.contains(candidate)) {
-            dropUnreachable(candidate);
+            dropUnreachable(candidate, interrupted(candidate, Optional.empty()).choice());
             return;
         }
         state.progress.addParticipant(candidate);
         state.hasAbandonedPromotion = true;
-        if (!holdsOnlyRequired(promoted.executedGtids)
-                || promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.PROMOTED) {
+        if (!interrupted(candidate, Optional.empty()).mayGiveUp(promoted.executedGtids)) {
             throw new FailoverAborted(
                     Undo.REPLICAS_ONLY,
                     candidate
@@ -384,9 +299,9 @@ final class EarlierCandidates {
     }
 
     /** A candidate that has become the primary stays so, and only a failover of its own may replace it. */
-    private void dropUnreachable(InstanceKey candidate) throws FailoverAborted {
+    private void dropUnreachable(InstanceKey candidate, PrimaryChoice choice) throws FailoverAborted {
         state.progress.addParticipant(candidate);
-        if (promotion(candidate, Optional.empty()).verdict() == InterruptedPromotion.Verdict.UNKNOWN) {
+        if (choice instanceof PrimaryChoice.Unknown) {
             state.hasAbandonedPromotion = true;
             if (intent.current().primary().equals(candidate)) {
                 state.lostCandidates.add(candidate);
@@ -406,27 +321,23 @@ final class EarlierCandidates {
     }
 
     /** A published candidate is the primary, and is fenced only once another replica has been chosen to replace it. */
-    void fencePublishedCandidate() {
+    void fencePublishedCandidate() throws FailoverAborted {
         InstanceKey primary = intent.current().primary();
         if (state.lostCandidates.contains(primary)) {
             fenceIfNecessary(primary);
         }
     }
 
-    private void fenceIfNecessary(InstanceKey candidate) {
+    private void fenceIfNecessary(InstanceKey candidate) throws FailoverAborted {
         if (!state.fencedCandidates.contains(candidate)) {
             state.progress.addError(FenceExecutor.candidateFenceMessage(candidate));
             fence(candidate, "it is unreachable");
         }
     }
 
-    private void fence(InstanceKey candidate, String reason) {
+    private void fence(InstanceKey candidate, String reason) throws FailoverAborted {
         state.hasAbandonedPromotion = true;
         new CandidateSteps(context, state).fencePossiblyWritableCandidate(candidate, reason);
-    }
-
-    private boolean isFenced(InstanceKey candidate) {
-        return context.services().log().state().recoveries().serverStatuses().isFenced(candidate);
     }
 
     /** A candidate that is below its donor, or has no source, can neither be chosen nor vouch for the commits that it has acknowledged. */

@@ -300,11 +300,9 @@ final class LivePrimary {
         if (!mayBeReadOnly || !(request.primaryCannotWrite() || request.primaryRefusesClients())) {
             return Optional.empty();
         }
-        PausedWrites.Result result = writes.restore(
-                state.fencing().restoreWrites(mayBeOffline),
-                writes.requirements(context.firstAttemptAt(), state.fencedCandidates),
-                context.guard(),
-                Duration.ZERO);
+        PausedWrites.Result result =
+                writes.restore(state.fencing().restoreWrites(mayBeOffline), context.guard(), Duration.ZERO);
+
         if (!result.isRestored()) {
             state.recordError(result.description());
         }
@@ -376,8 +374,7 @@ final class LivePrimary {
         if (!request.primaryMayBeRunning() && !state.hasPrimaryReturnedLate) {
             return Optional.empty();
         }
-        Optional<PausedWrites.Result> result =
-                writes.restoreIfRecorded(state.failure.topology(), state.fencedCandidates);
+        Optional<PausedWrites.Result> result = writes.restoreIfRecorded(state.failure.topology());
         result.map(PausedWrites.Result::description).ifPresent(state::recordError);
         return result.flatMap(PausedWrites.Result::interruption);
     }

@@ -1,10 +1,10 @@
 package io.quorate.control.act.recovery.run.failover;
 
+import io.quorate.control.act.gate.Readings;
+import io.quorate.control.act.gate.WriteGate;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.Refusal;
 import io.quorate.control.act.recovery.plan.failover.DeadPrimaryPlanner;
 import io.quorate.control.act.recovery.run.LateReturnWatch;
@@ -12,9 +12,7 @@ import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.failover.FailoverAborted.Undo;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -79,7 +77,8 @@ final class Opening {
     private PlanReport attempt(Plan plan) throws FailoverAborted {
         Set<InstanceKey> stoppedWriters = new HashSet<>();
         while (true) {
-            WriteGate gate = WriteGate.requiring(this::requirements);
+            WriteGate gate = context.writeGate(Readings.afterCatchUp(state.failure.topology(), candidate.executedGtids)
+                    .withPrimaryDown(this::isPrimaryDown));
             PlanReport report = context.run(plan, context.guard(), gate);
             state.progress.addParticipants(report);
             candidate.mayBeWritable |= gate.obstacle().equals(Optional.of(candidate.key()))
@@ -94,18 +93,11 @@ final class Opening {
         }
     }
 
-    private WriteRequirements requirements() {
-        List<InstanceKey> others = new ArrayList<>(state.fencedCandidates);
-        boolean isPingOld = context.tasks().nanoTime() - pingedAt > PING_VALIDITY.toNanos();
-        if (state.hasPrimaryReturnedLate
-                || livePrimary.hasConfirmedReadOnly()
-                || (isPingOld && oldPrimary.isReachable())) {
-            others.add(state.failure.failed());
+    private boolean isPrimaryDown() {
+        if (state.hasPrimaryReturnedLate || livePrimary.hasConfirmedReadOnly()) {
+            return false;
         }
-        return WriteRequirements.sameServer(state.failure.topology(), candidate.key())
-                .holding(candidate.executedGtids)
-                .withSemiSyncOf(candidate.plan.promotion())
-                .withOtherWriters(others, WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE);
+        return context.tasks().nanoTime() - pingedAt <= PING_VALIDITY.toNanos() || !oldPrimary.isReachable();
     }
 
     private void stopWritesOf(InstanceKey server) throws FailoverAborted {

@@ -5,7 +5,6 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.control.act.recovery.run.PausedWrites;
@@ -18,7 +17,6 @@ import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -46,14 +44,12 @@ final class OutageRollback {
     private final TakeoverPlan plan;
     private final Progress progress;
     private final Deadline outageDeadline;
-    private final Instant outageStart;
 
     OutageRollback(RecoveryContext context, TakeoverPlan plan, Progress progress, Deadline outageDeadline) {
         this.context = context;
         this.plan = plan;
         this.progress = progress;
         this.outageDeadline = outageDeadline;
-        this.outageStart = context.tasks().instant().minus(outageDeadline.elapsed());
     }
 
     /**
@@ -62,18 +58,15 @@ final class OutageRollback {
      */
     String run(String reason, TakeoverAborted.Kind kind) {
         context.record("rolled back: " + reason);
-        WriteRequirements required = new PausedWrites(context)
-                .requirements(
-                        outageStart,
-                        kind == TakeoverAborted.Kind.TARGET_STATEMENT_PENDING ? List.of(plan.target()) : List.of());
+
         PausedWrites.Result result =
-                new PausedWrites(context).restore(plan.restoreWrites(), required, this::mayContinue, RETRY_TIMEOUT);
+                new PausedWrites(context).restore(plan.restoreWrites(), this::mayContinue, RETRY_TIMEOUT);
         addErrors(context.run(plan.restoreTarget(), this::mayContinue));
         String state = result.description()
                 + (result.isRestored() ? " after " + outageDeadline.elapsed().toMillis() + " ms" : "");
         context.record(state);
         boolean isRestored = kind == TakeoverAborted.Kind.PRIMARY_STATEMENT_PENDING
-                ? repeatAfterPendingStatement(required)
+                ? repeatAfterPendingStatement()
                 : result.isRestored();
         if (isRestored) {
             new PausedWrites(context).cancel();
@@ -130,11 +123,11 @@ final class OutageRollback {
      *
      * @return whether the primary is writable
      */
-    private boolean repeatAfterPendingStatement(WriteRequirements required) {
+    private boolean repeatAfterPendingStatement() {
         Duration wait = outageDeadline.limit().plus(PENDING_STATEMENT_MARGIN).minus(outageDeadline.elapsed());
         if (wait.isNegative() || context.sleepUnlessPreempted(wait)) {
             PausedWrites.Result result =
-                    new PausedWrites(context).restore(plan.restoreWrites(), required, context.lease(), Duration.ZERO);
+                    new PausedWrites(context).restore(plan.restoreWrites(), context.lease(), Duration.ZERO);
             if (!result.isRestored()) {
                 progress.addError(result.description());
             }

@@ -7,10 +7,10 @@ import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.hooks.HookPoint;
+import io.quorate.control.act.gate.Readings;
 import io.quorate.control.act.operations.executor.PlanReport;
 import io.quorate.control.act.operations.executor.ServerStepsReport;
 import io.quorate.control.act.operations.executor.StepGuard;
-import io.quorate.control.act.operations.executor.WriteGate;
 import io.quorate.control.act.operations.plan.Plan;
 import io.quorate.control.act.operations.plan.ServerSteps;
 import io.quorate.control.act.operations.plan.Stage;
@@ -73,6 +73,7 @@ final class PlannedTakeover implements Procedure {
     private final TakeoverStepRunner runner;
     private final TargetChecks targetChecks;
     private final TakeoverConvergence convergence;
+    private final TakeoverServers servers;
 
     private RecoveryProxies proxies = RecoveryProxies.NONE;
     private boolean hasDisabledEvents;
@@ -92,7 +93,8 @@ final class PlannedTakeover implements Procedure {
         this.preflight = preflight;
         this.runner = new TakeoverStepRunner(context);
         this.targetChecks = new TargetChecks(context, plan);
-        this.convergence = new TakeoverConvergence(
+        this.convergence = new TakeoverConvergence(context, runner, preflight, _ -> Optional.empty());
+        this.servers = new TakeoverServers(
                 context,
                 runner,
                 plan.target(),
@@ -135,10 +137,7 @@ final class PlannedTakeover implements Procedure {
         } finally {
             releaseProxies();
         }
-        return ResumedTakeover.resumeIfStillLeader(
-                context,
-                outcome,
-                ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight, key -> Optional.empty()));
+        return convergence.repeatWhileLeader(outcome);
     }
 
     @Override
@@ -358,7 +357,7 @@ final class PlannedTakeover implements Procedure {
         PlanReport report = context.run(
                 plan.makeTargetWritable(),
                 context.lease().and(deadlineGuard),
-                WriteGate.requiring(targetChecks::writeRequirements));
+                context.writeGate(Readings.afterCatchUp(context.request().topology(), targetChecks.verifiedGtids())));
         runner.progress().addParticipantsIncludingFinalSteps(report);
         Optional<ServerStepsReport> failedSteps =
                 report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
@@ -374,9 +373,7 @@ final class PlannedTakeover implements Procedure {
                 restoreSemiSyncAfterRestart(target);
                 return;
             }
-            throw new TakeoverAborted(
-                    TakeoverAborted.Kind.TARGET_STATEMENT_PENDING,
-                    failedSteps.get().describeState());
+            throw new TakeoverAborted(failedSteps.get().describeState());
         }
         abortIfFailed(report);
     }
@@ -426,21 +423,23 @@ final class PlannedTakeover implements Procedure {
     // After the point of no return: the target is the primary.
 
     private ProcedureResult finish(Cutover cutover) {
-        convergence.publish(proxies, targetChecks.verifiedGtids());
+        convergence.publish(plan.target(), proxies, targetChecks.verifiedGtids());
         context.intent().settle(plan.replicasMovedBeforeSwitch());
         CompletionStage<BinlogCoordinates> coordinates = context.probes().readBinlogEnd(plan.target());
         boolean isComplete = applyLateTransactions(cutover);
-        convergence.disconnectTarget(plan.detachTarget());
+        isPrimarySilent |= !servers.disconnectTarget(plan.detachTarget());
         if (!isComplete) {
-            convergence.leaveOldPrimaryOut("it has transactions that " + plan.target() + " lacks");
+            servers.leaveOldPrimaryOut("it has transactions that " + plan.target() + " lacks");
         }
         // A server that was silent may have restarted writable. Convergence reads it before it changes anything.
-        boolean isPlanValid =
-                isComplete && !(plan.isByGtid() && (isPrimarySilent || convergence.hasOldPrimaryFailed()));
+        boolean isPlanValid = isComplete && !(plan.isByGtid() && isPrimarySilent);
         Plan attachment = isPlanValid ? plan.attachOldPrimary(cutover.targetBinlogEnd()) : Plan.EMPTY;
-        convergence.attachOthers(List.of(attachment, plan.movesAfterSwitch()));
-        runner.runAndReport(plan.events().enablePlan());
-        return convergence.result(plan.recoveryMethodName(), tasks.await(coordinates));
+        return convergence.complete(
+                servers,
+                List.of(attachment, plan.movesAfterSwitch()),
+                plan.events().enablePlan(),
+                plan.isByGtid(),
+                coordinates);
     }
 
     /**
@@ -481,7 +480,7 @@ final class PlannedTakeover implements Procedure {
         }
         if (writeOutage != null) {
             reason = new OutageRollback(context, plan, runner.progress(), writeOutage).run(reason, aborted.kind());
-            if (!ResumedTakeover.mayContinue(context)) {
+            if (!convergence.mayContinue()) {
                 return runner.interrupted(reason);
             }
             reason = "the takeover was rolled back: " + reason;
@@ -489,18 +488,18 @@ final class PlannedTakeover implements Procedure {
             new PausedWrites(context).cancel();
         }
         releaseProxies();
-        if (hasDisabledEvents) {
-            runner.runAndReport(plan.events().restorePlan());
-        }
         runner.recordError(reason);
         context.intent().settle(List.of(plan.primary()));
+        Plan enableEvents = hasDisabledEvents ? plan.events().restorePlan() : Plan.EMPTY;
         // A failover must not wait for probes of a primary that hangs.
-        if (!context.intent().unsettled().isEmpty()
-                && (context.preemption().isEmpty()
-                        || context.probes()
+        if (context.intent().unsettled().isEmpty()
+                || (context.preemption().isPresent()
+                        && context.probes()
                                 .probe(plan.primary(), PREEMPTED_PROBE_TIMEOUT)
-                                .isPresent())) {
-            convergence.rollBack();
+                                .isEmpty())) {
+            runner.runAndReport(enableEvents);
+        } else {
+            convergence.rollBack(servers, enableEvents);
         }
         return new ProcedureResult(runner.progress().failureResult(), runner.interruption());
     }

@@ -8,8 +8,7 @@ final class TakeoverAborted extends Exception {
         FAILED,
         /** Everything is undone, but the statement that sets the primary read-only may still take effect. */
         PRIMARY_STATEMENT_PENDING,
-        /** The target is read-only, but the statement that makes it writable got no reply. */
-        TARGET_STATEMENT_PENDING,
+
         /** Nothing is undone, because that could leave two writable primaries. */
         TARGET_MAY_BE_WRITABLE,
         /** This node lost its lease before it stopped writes. The next leader undoes the preparation. */

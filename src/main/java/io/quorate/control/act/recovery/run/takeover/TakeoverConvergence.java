@@ -1,250 +1,333 @@
 package io.quorate.control.act.recovery.run.takeover;
 
-import io.quorate.control.act.operations.executor.PlanReport;
-import io.quorate.control.act.operations.executor.ServerStepsReport;
+import io.quorate.base.concurrent.Deadline;
+import io.quorate.config.hooks.HookPoint;
+import io.quorate.control.act.operations.plan.EventHandover;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.PlanContext;
+import io.quorate.control.act.operations.plan.ServerSteps;
+import io.quorate.control.act.operations.plan.Stage;
 import io.quorate.control.act.operations.plan.Step;
-import io.quorate.control.act.operations.plan.move.Relocate;
+import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion;
+import io.quorate.control.act.recovery.plan.converge.PrimaryChoice;
+import io.quorate.control.act.recovery.plan.takeover.TakeoverPolicy;
+import io.quorate.control.act.recovery.run.AcknowledgerStore;
 import io.quorate.control.act.recovery.run.HookContexts;
+import io.quorate.control.act.recovery.run.LateReturnWatch;
+import io.quorate.control.act.recovery.run.PausedWrites;
 import io.quorate.control.act.recovery.run.Procedure;
 import io.quorate.control.act.recovery.run.Progress;
 import io.quorate.control.act.recovery.run.PromotionChanges;
 import io.quorate.control.act.recovery.run.RecoveryContext;
-import io.quorate.control.act.recovery.run.RecoveryConvergence;
 import io.quorate.control.act.recovery.run.RecoveryProxies;
-import io.quorate.control.act.recovery.run.ReplicaMoves;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
+import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.intent.ClusterIntent;
-import io.quorate.model.intent.ServerIntent;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the servers of a takeover to the intent: below the target once that is the primary, and otherwise back to where they
- * were. An undisturbed takeover first runs its planned steps, which need no further reading. Used once.
+ * Ends every takeover, by bringing its servers to the cluster's record. {@link PlannedTakeover} knows whether it has made its
+ * target writable, and calls {@link #complete} or {@link #rollBack}. After an interruption, {@link #run} finds that out first. It
+ * never makes the target writable, because the node that began the takeover may still reopen the old primary. Used once.
  */
-final class TakeoverConvergence {
+public final class TakeoverConvergence implements Procedure {
+
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
+    private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
+
+    /** By then a lease that lapsed briefly has been renewed, and a node that has lost its leadership knows that. */
+    private static final Duration LEASE_RECHECK_DELAY = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
-    private final TakeoverStepRunner runner;
+    private final TakeoverPreflight preflight;
+    private final Function<InstanceKey, Optional<Observation>> lastObservation;
     private final InstanceKey primary;
-    private final InstanceKey target;
-    private final Supplier<Topology> probe;
-    private final PromotionChanges changes;
-
-    /** A failed step is an error only if its server does not converge. */
-    private final Map<InstanceKey, String> failedSteps = new TreeMap<>();
-
+    private final TakeoverStepRunner runner;
     private CompletionStage<List<String>> proxyFailures = CompletableFuture.completedFuture(List.of());
-    private @Nullable Topology probed;
-    private boolean hasOldPrimaryFailed;
 
-    /** @param probe reads the takeover's servers; called only if one of them has to converge */
+    /** @param lastObservation finds a server in any cluster */
     TakeoverConvergence(
-            RecoveryContext context, TakeoverStepRunner runner, InstanceKey target, Supplier<Topology> probe) {
+            RecoveryContext context,
+            TakeoverStepRunner runner,
+            TakeoverPreflight preflight,
+            Function<InstanceKey, Optional<Observation>> lastObservation) {
         this.context = context;
         this.runner = runner;
+        this.preflight = preflight;
+        this.lastObservation = lastObservation;
         this.primary = context.request().failure().key();
-        this.target = target;
-        this.probe = probe;
-        this.changes = new PromotionChanges(context.request(), context.policy());
+    }
+
+    /** @param policy the current settings for all clusters; the recovery rules are taken from the cluster's own policy */
+    public static Function<RecoveryContext, Procedure> factory(
+            Supplier<TakeoverPolicy> policy, Function<InstanceKey, Optional<Observation>> lastObservation) {
+        return context -> new TakeoverConvergence(
+                context,
+                new TakeoverStepRunner(context),
+                new TakeoverPreflight(
+                        context.services(), policy.get().withRecoveryPolicy(context.policy()), context.connections()),
+                lastObservation);
+    }
+
+    /** A hook must not veto a takeover that is half done. */
+    @Override
+    public List<HookPoint> preHooks() {
+        return List.of();
+    }
+
+    @Override
+    public RecoveryRecord.Result failed(String reason) {
+        return runner.fail(reason);
+    }
+
+    @Override
+    public ProcedureResult run() {
+        RecoveryRecord interrupted = context.request().predecessor().orElseThrow();
+        if (!interrupted.isRunning()
+                && new PausedWrites(context).mayResume(_ -> probe(interrupted))
+                        instanceof Verdict.Objection objection) {
+            return new ProcedureResult(failed("nothing was changed: " + objection.reason()), Optional.empty());
+        }
+        return repeatWhileLeader(attempt(interrupted));
+    }
+
+    /** After an interruption, goes on if this node turns out to be still the leader. Otherwise the next leader resumes the takeover. */
+    ProcedureResult repeatWhileLeader(ProcedureResult first) {
+        ProcedureResult outcome = first;
+        while (outcome.interruption().isPresent()) {
+            context.tasks().await(context.allCommitted());
+            context.tasks().sleep(LEASE_RECHECK_DELAY);
+            Optional<RecoveryRecord> own = context.services()
+                    .log()
+                    .state()
+                    .recoveries()
+                    .recovery(context.request().uid())
+                    .filter(RecoveryRecord::isRunning);
+            if (!mayContinue() || own.isEmpty()) {
+                break;
+            }
+            context.record("this node is the leader again; resuming the remaining steps");
+            outcome = new TakeoverConvergence(context, new TakeoverStepRunner(context), preflight, lastObservation)
+                    .attempt(context.request().predecessor().orElseGet(own::get));
+        }
+        return outcome;
+    }
+
+    /** Whether this node holds its lease and is not shutting down. */
+    boolean mayContinue() {
+        return context.lease().allows() && !context.mustStop();
+    }
+
+    private ProcedureResult attempt(RecoveryRecord interrupted) {
+        try {
+            return interrupted.intent().isEmpty()
+                    ? new ProcedureResult(
+                            failed("the takeover was interrupted before it changed anything"), Optional.empty())
+                    : decide(interrupted);
+        } catch (RuntimeException e) {
+            // A shutdown makes waits and forks throw. The next leader must then resume the half-done takeover.
+            String reason = "internal error: " + e;
+            return new ProcedureResult(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
+        }
+    }
+
+    private ProcedureResult decide(RecoveryRecord interrupted) {
+        InstanceKey target = targetOf(interrupted);
+        // The next leader needs the intent if this node is interrupted too.
+        context.intent().proposePromotion(interrupted.intent().orElseThrow().stoppedReplicas(), target);
+        Optional<String> storeError = context.intent().awaitCommit();
+        if (storeError.isPresent()) {
+            return runner.interrupted(storeError.get());
+        }
+        Topology probed = probeUntilTargetAnswers(interrupted);
+        TakeoverServers servers = new TakeoverServers(context, runner, target, () -> probed);
+        PrimaryChoice choice = InterruptedPromotion.ofTakeover(interrupted, probed, isPublished(target))
+                .choice();
+        if (choice instanceof PrimaryChoice.NotPromoted) {
+            return keepPrimary(servers);
+        }
+        if (choice instanceof PrimaryChoice.Promoted promoted
+                && (promoted.candidate().isPresent() || isByGtid(probed))) {
+            return keepTarget(servers, promoted);
+        }
+        servers.startReplicas();
+        PausedWrites writes = new PausedWrites(context);
+        return new ProcedureResult(
+                failed("cannot determine whether " + target + " is writable, so " + primary + " is left unchanged. "
+                        + (choice instanceof PrimaryChoice.Promoted ? writes.defer() : writes.advice())),
+                runner.interruption());
+    }
+
+    private ProcedureResult keepTarget(TakeoverServers servers, PrimaryChoice.Promoted promoted) {
+        InstanceKey target = servers.target();
+        Topology probed = servers.probed();
+        if (promoted.candidate().filter(server -> !server.isReadOnly()).isPresent()) {
+            context.record(target + " is already writable; resuming the remaining steps");
+        } else {
+            runner.recordError(target + " was promoted and stays the primary, but is "
+                    + (promoted.candidate().isPresent()
+                            ? "read-only now: " + promoted.restartLoss().orElse("run set-writeable on it")
+                            : "unreachable now"));
+        }
+        boolean isFirstPublication = !context.clusterRecord().isPrimaryReplaced();
+        try (LateReturnWatch _ = LateReturnWatch.afterDemotion(context)) {
+            publish(
+                    target,
+                    context.services().activity().proxiesOf(primary),
+                    oldPrimaryIn(probed)
+                            .filter(server -> isFirstPublication
+                                    && isByGtid(probed)
+                                    && server.channels().isEmpty())
+                            .flatMap(server -> server.gtid().executed()));
+            runner.runAndReport(setReadOnly(/* readOnly= */ true, "Set " + primary + " read-only"));
+            return complete(
+                    servers,
+                    List.of(),
+                    enableEvents(probed, target),
+                    isByGtid(probed),
+                    CompletableFuture.completedFuture(BinlogCoordinates.NONE));
+        }
+    }
+
+    private ProcedureResult keepPrimary(TakeoverServers servers) {
+        context.record(servers.target() + " is read-only: " + primary + " stays the primary");
+        PausedWrites writes = new PausedWrites(context);
+        PausedWrites.Result restore = writes.restore(
+                writes.isRecorded()
+                        ? setReadOnly(/* readOnly= */ false, "Make " + primary + " writable again")
+                        : Plan.EMPTY,
+                context.guard(),
+                OutageRollback.RETRY_TIMEOUT);
+        if (restore.isRestored()) {
+            writes.cancel();
+        }
+        boolean isComplete = rollBack(servers, enableEvents(servers.probed(), primary));
+        return new ProcedureResult(
+                failed("the takeover was interrupted before " + servers.target() + " became writable; "
+                        + restore.description() + (isComplete ? "" : "; the rollback is incomplete")),
+                restore.interruption().or(runner::interruption));
     }
 
     /**
-     * Makes the target the primary of the proxies, the cluster's records and the intent.
+     * Commits the decision: makes the target the primary of the proxies and of the cluster's record.
      *
      * @param held the target's transactions; empty to keep the required GTIDs
      */
-    void publish(RecoveryProxies proxies, Optional<GtidSet> held) {
+    void publish(InstanceKey target, RecoveryProxies proxies, Optional<GtidSet> held) {
         proxyFailures = proxies.switchTo(target, context);
-        context.propose(changes.forTakeover(target, held, context.services()));
+        context.propose(new PromotionChanges(context.request(), context.policy())
+                .forTakeover(target, held, context.services()));
         context.intent().promote(target);
     }
 
-    /** Comes before the other servers, because a target that keeps its source forms a ring with the old primary. */
-    void disconnectTarget(Plan planned) {
-        PlanReport report = context.run(planned);
-        runner.addParticipants(report);
-        report.failures().forEach(steps -> failedSteps.put(steps.key(), steps.describeState()));
-        hasOldPrimaryFailed = failedSteps.remove(primary) != null;
-        if (hasOldPrimaryFailed) {
-            // These steps give the old primary the replication account, which only this node still knows.
-            runner.runAndReport(planned.restrictTo(primary::equals));
-        }
-        if (!planned.isEmpty()
-                && !failedSteps.containsKey(target)
-                && report.guardRejection().isEmpty()) {
-            context.intent().settle(List.of(target));
-        }
-        converge(target::equals);
+    /** @param plannedMoves the steps of an undisturbed takeover, which need no further reading */
+    ProcedureResult complete(
+            TakeoverServers servers,
+            List<Plan> plannedMoves,
+            Plan enableEvents,
+            boolean isByGtid,
+            CompletionStage<BinlogCoordinates> coordinates) {
+        servers.placeBelowTarget(plannedMoves);
+        runner.runAndReport(enableEvents);
+        Progress progress = runner.progress();
+        context.tasks().await(proxyFailures).forEach(progress::addError);
+        return new ProcedureResult(
+                progress.takeoverResult(
+                        servers.target(),
+                        HookContexts.aliasOf(context.request().topology().member(servers.target())),
+                        isByGtid ? "MasterRecoveryGTID" : "NotMasterRecovery",
+                        context.tasks().await(coordinates)),
+                runner.interruption());
     }
 
-    /** Whether a step of {@link #disconnectTarget} has failed on the old primary. */
-    boolean hasOldPrimaryFailed() {
-        return hasOldPrimaryFailed;
+    /** Returns whether every server is as it was. The events come last, because their change may wait for a replica's acknowledgement. */
+    boolean rollBack(TakeoverServers servers, Plan enableEvents) {
+        boolean areServersRestored = servers.rollBack();
+        return runner.runAndReport(enableEvents).failures().isEmpty() && areServersRestored;
     }
 
-    /** The old primary then needs a rejoin, which compares its transactions with the target's. */
-    void leaveOldPrimaryOut(String reason) {
-        runner.progress().addLostReplica(primary, reason);
-        runner.recordError(primary + " is not attached: " + reason);
-        context.intent().settle(List.of(primary));
+    private Plan setReadOnly(boolean readOnly, String purpose) {
+        Step step = new Step.SetReadOnly(primary, readOnly, /* superReadOnly= */ readOnly, STEP_TIMEOUT);
+        return Plan.of(Stage.of(purpose, ServerSteps.of(primary, ServerSteps.FailurePolicy.REPORT_ONLY, step)));
     }
 
-    /** @param planned independent plans, which run in parallel */
-    void attachOthers(List<Plan> planned) {
-        context.tasks().inParallel(planned, context::run).forEach(this::settleMoved);
-        Predicate<InstanceKey> isReplica = key -> !key.equals(target) && !key.equals(primary);
-        // A replica that gets the target's waiting commits through the old primary never acknowledges them.
-        Map<InstanceKey, String> waiting = new TreeMap<>(
-                converge(isReplica.and(this::isSemiSyncReplicaWithGtids)).waiting());
-        converge(primary::equals).waiting().forEach(runner.progress()::addLostReplica);
-        waiting.putAll(
-                converge(isReplica.and(key -> !isSemiSyncReplicaWithGtids(key))).waiting());
-        if (runner.interruption().isEmpty()) {
-            context.tasks().await(new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS).retryLater(waiting));
-            // An old primary that is recorded as lost rejoins with the checks for a former primary.
-            context.intent().settle(List.of(primary));
-        }
+    /** Enables, on the given server, the scheduled events that the takeover has disabled on the old primary. */
+    private Plan enableEvents(Topology probed, InstanceKey server) {
+        return oldPrimaryIn(probed)
+                .filter(_ -> context.policy().promotion().movesScheduledEvents())
+                .map(oldPrimary -> EventHandover.setEnabledPlan(
+                        server, oldPrimary.events().namesWithStatus(ScheduledEvents.Status.HANDED_OVER), true))
+                .orElse(Plan.EMPTY);
     }
 
-    private boolean isSemiSyncReplicaWithGtids(InstanceKey key) {
-        return probed().member(key)
-                .flatMap(Member::instance)
-                .filter(server -> server.semiSync().mayAcknowledge())
-                .flatMap(Instance::channel)
-                .filter(ReplicationChannel::usesGtid)
+    /** Whether the old primary answers, and can be placed below the target without reading the target's position. */
+    private boolean isByGtid(Topology probed) {
+        return oldPrimaryIn(probed)
+                .filter(server -> server.gtid().supportsOracleGtid()
+                        || (server.version().isMariaDb()
+                                && probed.members().stream()
+                                        .flatMap(member -> member.channel().stream())
+                                        .allMatch(ReplicationChannel::usesGtid)))
                 .isPresent();
     }
 
-    private void settleMoved(PlanReport report) {
-        runner.addParticipants(report);
-        Set<InstanceKey> moved = new TreeSet<>();
-        report.servers().stream()
-                .filter(steps -> steps.hasCompleted(Step.ChangeSource.class))
-                .forEach(steps -> moved.add(steps.key()));
-        for (ServerStepsReport steps : report.failures()) {
-            if (Progress.isRepointedAndStarted(steps)
-                    || context.intent().current().server(steps.key()).isEmpty()) {
-                runner.progress().addError(steps.describeState());
-                if (steps.key().equals(primary)) {
-                    runner.progress().addLostReplica(primary, steps.describeState());
-                }
-            } else {
-                moved.remove(steps.key());
-                failedSteps.put(steps.key(), steps.describeState());
+    private Optional<Instance> oldPrimaryIn(Topology probed) {
+        return probed.member(primary).filter(Member::isLastCheckValid).flatMap(Member::instance);
+    }
+
+    private Topology probeUntilTargetAnswers(RecoveryRecord interrupted) {
+        InstanceKey target = targetOf(interrupted);
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
+        while (true) {
+            Topology probed = new AcknowledgerStore(context).withCommittedRecord(probe(interrupted), target);
+            if (probed.member(target).filter(Member::isLastCheckValid).isPresent() || deadline.isExpired()) {
+                return probed;
             }
-        }
-        if (report.guardRejection().isEmpty()) {
-            context.intent().settle(moved);
+            context.tasks().sleep(PROBE_INTERVAL);
         }
     }
 
-    /** The result of a takeover whose target is the primary. */
-    Procedure.ProcedureResult result(String method, BinlogCoordinates coordinates) {
-        Progress progress = runner.progress();
-
-        context.tasks().await(proxyFailures).forEach(progress::addError);
-        String alias = HookContexts.aliasOf(context.request().topology().member(target));
-        return new Procedure.ProcedureResult(
-                progress.takeoverResult(target, alias, method, coordinates), runner.interruption());
+    /** A target that has dropped its source forms a cluster of its own, with the replicas that were moved below it. */
+    private Topology probe(RecoveryRecord interrupted) {
+        Set<InstanceKey> keys = new TreeSet<>(interrupted.failure().replicas());
+        keys.addAll(List.of(primary, targetOf(interrupted)));
+        keys.addAll(context.probes().recordedReplicasOf(targetOf(interrupted)));
+        keys.addAll(interrupted.intent().orElseThrow().stoppedReplicas());
+        return preflight.probe(context.probes().withServers(context.request().topology(), keys, lastObservation));
     }
 
-    /** The target comes first, because its applier may wait for semi-sync. Returns whether every server is as it was. */
-    boolean rollBack() {
-        context.intent().settle(List.of(primary));
-        boolean isTargetRestored = converge(target::equals).isComplete();
-        return converge(key -> !key.equals(target)).isComplete() && isTargetRestored;
+    private static InstanceKey targetOf(RecoveryRecord takeover) {
+        return takeover.intent()
+                .flatMap(RecoveryRecord.RecoveryIntent::successor)
+                .orElseThrow();
     }
 
-    /** While it is unknown which server is the primary, each replica only runs again, with whichever source it has. */
-    void startReplicas() {
-        ClusterIntent unmoved = context.intent().current();
-        List<InstanceKey> replicas = unmoved.serversWhere(entry -> entry.role() == ServerIntent.Role.REPLICA);
-        for (InstanceKey key : replicas) {
-            ServerIntent entry = unmoved.server(key).orElseThrow();
-            unmoved = unmoved.with(
-                    key,
-                    entry.withWantedSource(probed().member(key)
-                            .filter(Member::isLastCheckValid)
-                            .flatMap(member -> member.observation().upstream())
-                            .filter(entry.knownSources()::contains)
-                            .or(entry::wantedSource)));
-        }
-        RecoveryConvergence.Result result = convergence().runTowards(unmoved, replicas);
-        runner.add(result);
-        TakeoverStepRunner.failures(result.report()).forEach(runner.progress()::addError);
-    }
-
-    /** Adds what remains to the takeover's errors. */
-    private RecoveryConvergence.Result converge(Predicate<InstanceKey> filter) {
-        List<InstanceKey> servers =
-                context.intent().unsettled().stream().filter(filter).toList();
-        if (servers.isEmpty()) {
-            return RecoveryConvergence.Result.NONE;
-        }
-        servers.forEach(this::moveByCoordinates);
-        RecoveryConvergence.Result result = convergence().run(servers);
-        runner.add(result);
-        servers.stream()
-                .filter(key ->
-                        result.waiting().containsKey(key) || result.givenUp().containsKey(key))
-                .flatMap(key -> Stream.ofNullable(failedSteps.get(key)))
-                .forEach(runner.progress()::addError);
-        result.errors().forEach(runner.progress()::addError);
-        return result;
-    }
-
-    private RecoveryConvergence convergence() {
-        Topology servers = probed();
-        return new RecoveryConvergence(
-                context,
-                context.guard(),
-                key -> servers.member(key)
-                        .filter(member -> !member.isLastCheckValid())
-                        .isPresent());
-    }
-
-    /** A move by file and position stops two servers at the same point, and cannot be repeated step by step. */
-    private void moveByCoordinates(InstanceKey replica) {
-        ServerIntent entry = context.intent().current().server(replica).orElseThrow();
-        PlanContext planContext = new PlanContext(
-                probed(),
-                context.policy().otherFailures().operationPolicy(),
-                context.tasks().instant());
-        entry.wantedSource()
-                .filter(wanted -> probed().member(replica)
-                        .flatMap(Member::channel)
-                        .filter(channel -> !channel.usesGtid()
-                                && !channel.source().equals(wanted)
-                                && entry.knownSources().contains(channel.source()))
-                        .isPresent())
-                .ifPresent(wanted -> runner.runAndReport(new Relocate(replica, wanted)
-                        .plan(planContext)
-                        .fold(ready -> ready.plan(), refusal -> Plan.EMPTY)));
-    }
-
-    private Topology probed() {
-        if (probed == null) {
-            probed = probe.get();
-        }
-        return probed;
+    /** If the cluster had the target's name before the takeover, as a cluster of co-primaries can, the name proves nothing. */
+    private boolean isPublished(InstanceKey target) {
+        String name = target.toString();
+        return context.intent().current().primary().equals(target)
+                || (!name.equals(context.request().failure().clusterName())
+                        && context.services()
+                                .log()
+                                .state()
+                                .clusters()
+                                .findByName(name)
+                                .isPresent());
     }
 }

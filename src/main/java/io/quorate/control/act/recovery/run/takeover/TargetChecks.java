@@ -5,7 +5,6 @@ import io.quorate.adapters.mysql.ServerGateway;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.control.act.operations.plan.MissingTransactions;
-import io.quorate.control.act.operations.plan.WriteRequirements;
 import io.quorate.control.act.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.control.act.recovery.run.RecoveryContext;
 import io.quorate.control.act.recovery.run.TimedQuery;
@@ -13,7 +12,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Verdict;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -99,13 +97,6 @@ final class TargetChecks {
 
     private static Verdict unknownGtidsOf(InstanceKey server) {
         return Verdict.unknown("the executed GTIDs of " + server + " are unknown");
-    }
-
-    /** A primary that is unreachable has last been seen read-only, and finishing the takeover is the fastest way to replace it. */
-    WriteRequirements writeRequirements() {
-        return WriteRequirements.sameServer(context.request().topology(), plan.target())
-                .holding(verifiedGtids)
-                .withOtherWriters(List.of(plan.primary()), WriteRequirements.Proof.READ_ONLY_OR_UNREACHABLE);
     }
 
     /** The target's transactions after its catch-up. */

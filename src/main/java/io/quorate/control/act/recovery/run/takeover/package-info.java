@@ -4,7 +4,7 @@
  *
  * <p>A graceful takeover is registered as a recovery of the kind {@code TAKEOVER}. This keeps other recoveries out of
  * the cluster, and lets the next leader finish the takeover with
- * {@link io.quorate.control.act.recovery.run.takeover.ResumedTakeover}. The steps are planned in
+ * {@link io.quorate.control.act.recovery.run.takeover.TakeoverConvergence}. The steps are planned in
  * {@code control.act.recovery.plan.takeover}.
  *
  * <p>Read {@link io.quorate.control.act.recovery.run.takeover.PlannedTakeover} first.

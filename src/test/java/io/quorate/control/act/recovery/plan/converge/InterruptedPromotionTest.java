@@ -3,7 +3,6 @@ package io.quorate.control.act.recovery.plan.converge;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.control.act.recovery.plan.converge.InterruptedPromotion.Verdict;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
@@ -67,16 +66,18 @@ class InterruptedPromotionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            NOT_PROMOTED | db1 primary refused;+ db2 stopped;+ db3 stopped
-            NOT_PROMOTED | db1 primary refused;+ db3 stopped;  + db2
-            PROMOTED     | db1 primary refused;+ db3 stopped / db2 primary read-only
-            PROMOTED     | db2 primary refused;+ db3
-            UNKNOWN      | db1 primary refused;+ db2 refused;+ db3 stopped
-            UNKNOWN      | db1 primary refused;+ db2 refused;  + db4
+            NotPromoted | db1 primary refused;+ db2 stopped;+ db3 stopped
+            NotPromoted | db1 primary refused;+ db3 stopped;  + db2
+            Promoted    | db1 primary refused;+ db3 stopped / db2 primary read-only
+            Promoted    | db2 primary refused;+ db3
+            Unknown     | db1 primary refused;+ db2 refused;+ db3 stopped
+            Unknown     | db1 primary refused;+ db2 refused;  + db4
             """)
-    void aFailoverHasPromotedItsCandidateOnceThatHasLeftItsSource(Verdict expected, String servers) {
+    void aFailoverHasPromotedItsCandidateOnceThatHasLeftItsSource(String expected, String servers) {
         assertThat(promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, !RESTARTED)
-                        .verdict())
+                        .choice()
+                        .getClass()
+                        .getSimpleName())
                 .isEqualTo(expected);
     }
 
@@ -92,24 +93,26 @@ class InterruptedPromotionTest {
                 !PUBLISHED,
                 !RESTARTED);
 
-        assertThat(promotion.verdict()).isEqualTo(Verdict.NOT_PROMOTED);
+        assertThat(promotion.choice()).isInstanceOf(PrimaryChoice.NotPromoted.class);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            NOT_PROMOTED | false | false | db1 primary read-only;+ db2;  + db3
-            NOT_PROMOTED | true  | false | db1 primary;+ db2
-            PROMOTED     | false | false | db1 primary read-only;+ db2 writable
-            PROMOTED     | true  | false | db1 primary read-only;+ db2 refused
-            PROMOTED     | false | false | db2 primary refused;+ db1
-            PROMOTED     | false | true  | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
-            NOT_PROMOTED | false | false | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
-            UNKNOWN      | false | false | db1 primary read-only;+ db2 refused;  + db3
+            NotPromoted | false | false | db1 primary read-only;+ db2;  + db3
+            NotPromoted | true  | false | db1 primary;+ db2
+            Promoted    | false | false | db1 primary read-only;+ db2 writable
+            Promoted    | true  | false | db1 primary read-only;+ db2 refused
+            Promoted    | false | false | db2 primary refused;+ db1
+            Promoted    | false | true  | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
+            NotPromoted | false | false | db1 primary read-only gtid=1-5;+ db2 gtid=1-6
+            Unknown     | false | false | db1 primary read-only;+ db2 refused;  + db3
             """)
     void aTakeoverHasPromotedItsTargetOnceThatWasWritable(
-            Verdict expected, boolean isPublished, boolean hasRestarted, String servers) {
+            String expected, boolean isPublished, boolean hasRestarted, String servers) {
         assertThat(promotion(RecoveryKind.TAKEOVER, servers, isPublished, hasRestarted)
-                        .verdict())
+                        .choice()
+                        .getClass()
+                        .getSimpleName())
                 .isEqualTo(expected);
     }
 
@@ -121,7 +124,8 @@ class InterruptedPromotionTest {
             false | false | db2 primary read-only gtid=1-5 / db1 primary read-only gtid=1-6
             """)
     void anotherServerShowsWhatARestartHasLost(boolean isLoss, boolean hasRestarted, String servers) {
-        assertThat(promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, hasRestarted)
+        assertThat(((PrimaryChoice.Promoted) promotion(RecoveryKind.PRIMARY, servers, !PUBLISHED, hasRestarted)
+                                .choice())
                         .restartLoss()
                         .isPresent())
                 .isEqualTo(isLoss);

@@ -79,7 +79,7 @@ final class TakeoverFixture {
     /** Created on first use, with the hooks and policies that are set by then. */
     RecoveryRunner runner() {
         if (runner == null) {
-            runner = new RecoveryRunner(services(), ResumedTakeover.factory(this::policy, key -> Optional.empty()));
+            runner = new RecoveryRunner(services(), TakeoverConvergence.factory(this::policy, key -> Optional.empty()));
         }
         return runner;
     }

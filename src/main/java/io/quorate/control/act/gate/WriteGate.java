@@ -1,4 +1,4 @@
-package io.quorate.control.act.operations.executor;
+package io.quorate.control.act.gate;
 
 import io.quorate.adapters.mysql.ReplicationStatus;
 import io.quorate.adapters.mysql.ReplyTimeout;
@@ -9,10 +9,14 @@ import io.quorate.adapters.mysql.WritePermit;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Deadline;
 import io.quorate.base.concurrent.Tasks;
+import io.quorate.consensus.statemachine.ReplicatedState;
 import io.quorate.control.act.operations.plan.Plan;
-import io.quorate.control.act.operations.plan.WriteRequirements;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ServerIdentity;
 import io.quorate.model.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * The only source of the permits that clear {@code read_only} or {@code super_read_only}. It reads the servers just before the
- * statement, and makes a server writable only if it has seen the {@link WriteRequirements} hold. An instance serves one plan.
+ * statement, and makes a server writable only if the cluster's record allows that, and it has seen the conditions of {@link WriteRules} hold.
+ * An instance serves one plan.
  */
 public final class WriteGate {
 
@@ -46,8 +51,10 @@ public final class WriteGate {
     public record Unknown(InstanceKey server, String reason) implements Decision {}
 
     public enum Cause {
+        NOT_RECORDED("is not recorded as a server that this work may make writable"),
         ANOTHER_SERVER("is not the server that was checked"),
         RESTARTED("has restarted"),
+        CHANGED_SINCE_FENCE("has restarted or written since it was fenced"),
         MISSING_TRANSACTIONS("has lost transactions since they were checked"),
         NO_SEMI_SYNC("has lost its semi-sync setting"),
         OTHER_WRITER("is writable");
@@ -60,7 +67,7 @@ public final class WriteGate {
     }
 
     /** What the gate needs from the plan that it serves. */
-    public record Context(Function<InstanceKey, ServerGateway> servers, Tasks tasks, Plan plan) {}
+    public record Context(Function<InstanceKey, ServerGateway> servers, Tasks tasks) {}
 
     /** Keeps the fact that a server is to get its {@code super_read_only} back, so that another leader can restore it. */
     public interface Journal {
@@ -94,28 +101,70 @@ public final class WriteGate {
 
     private static final Decision ALLOWED = new Allowed();
 
-    private final boolean isOrderedByOperator;
-    private final Supplier<Optional<WriteRequirements>> requirements;
-    private volatile Optional<Decision> lastDecision = Optional.empty();
+    /** Empty if the record gives the work no reason to make the server writable. */
+    private interface Rules {
+        Optional<WriteRequirements> of(InstanceKey server, Readings readings, OwnChanges own);
+    }
 
-    private WriteGate(boolean isOrderedByOperator, Supplier<Optional<WriteRequirements>> requirements) {
+    private static final Rules NO_RULES = (_, _, _) -> Optional.empty();
+
+    private final boolean isOrderedByOperator;
+    private final Rules rules;
+    private final Optional<Readings> readings;
+    private final OwnChanges own;
+    private volatile Optional<Decision> lastDecision = Optional.empty();
+    private volatile List<InstanceKey> otherWriters = List.of();
+
+    private WriteGate(boolean isOrderedByOperator, Rules rules, Optional<Readings> readings, OwnChanges own) {
         this.isOrderedByOperator = isOrderedByOperator;
-        this.requirements = requirements;
+        this.rules = rules;
+        this.readings = readings;
+        this.own = own;
+    }
+
+    private static WriteGate following(Rules rules) {
+        return new WriteGate(/* isOrderedByOperator= */ false, rules, Optional.empty(), new OwnChanges());
     }
 
     /** For a plan that has no business making a server writable. */
     public static WriteGate closed() {
-        return new WriteGate(/* isOrderedByOperator= */ false, Optional::empty);
+        return following(NO_RULES);
     }
 
     /** An operator's command is the way out of every refusal, so it is not checked. */
     public static WriteGate onOperatorsOrder() {
-        return new WriteGate(/* isOrderedByOperator= */ true, Optional::empty);
+        return new WriteGate(/* isOrderedByOperator= */ true, NO_RULES, Optional.empty(), new OwnChanges());
     }
 
-    /** @param requirements asked before each attempt */
-    public static WriteGate requiring(Supplier<WriteRequirements> requirements) {
-        return new WriteGate(/* isOrderedByOperator= */ false, () -> Optional.of(requirements.get()));
+    /** For the reconciler's work. */
+    public static WriteGate of(Supplier<ReplicatedState> state, Readings readings) {
+        return following((server, seen, own) -> new WriteRules(state.get(), server, seen, own).outsideRecovery())
+                .after(readings);
+    }
+
+    /** The gate for all plans of one recovery. Only a gate from {@link #after} opens a server. */
+    public static WriteGate ofRecovery(Supplier<ReplicatedState> state, String uid, boolean isForced) {
+        return following((server, seen, own) -> {
+            ReplicatedState current = state.get();
+            return current.recoveries()
+                    .recovery(uid)
+                    .flatMap(recovery -> new WriteRules(current, server, seen, own).inRecovery(recovery, isForced));
+        });
+    }
+
+    /** The gate for a plan of the same work that rests on these readings. */
+    public WriteGate after(Readings seen) {
+        return new WriteGate(isOrderedByOperator, rules, Optional.of(seen), own);
+    }
+
+    /** Called before each plan of the work runs. */
+    public void expect(Plan plan) {
+        own.add(plan);
+    }
+
+    /** The servers that may have been taking writes at the last attempt. */
+    public List<InstanceKey> otherWriters() {
+        return otherWriters;
     }
 
     /** The server that made the last attempt fail for this cause. */
@@ -141,14 +190,15 @@ public final class WriteGate {
      */
     public Verdict open(ServerWriter server, Context context, Supplier<Verdict> guard) throws ServerException {
         for (int reading = 0; reading < MAX_READINGS; reading++) {
-            Verdict readings = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
+            Verdict checks = remember(isOrderedByOperator ? ALLOWED : decide(server, context));
             Deadline validity = context.tasks().deadline(MAX_READING_AGE);
-            Verdict verdict = readings.and(guard);
+            Verdict verdict = checks.and(guard);
             if (!verdict.isAllowed()) {
                 return verdict;
             }
             if (isOrderedByOperator || !validity.isExpired()) {
                 server.history().continueSequenceNumbers();
+                own.addOpened(server.key());
                 server.makeWritable(new Permit());
                 return verdict;
             }
@@ -200,16 +250,21 @@ public final class WriteGate {
     }
 
     private Decision decide(ServerGateway server, Context context) {
-        WriteRequirements required = requirements.get().orElse(null);
+        WriteRequirements required = readings.flatMap(seen -> rules.of(server.key(), seen, own))
+                .map(derived -> derived.withSemiSyncIf(own.hasEnabledSemiSync(server.key())))
+                .orElse(null);
         if (required == null) {
-            return new Unknown(server.key(), "internal error: this work may make no server writable");
+            return new Refused(Cause.NOT_RECORDED, server.key());
         }
+        otherWriters = required.otherWriters().keySet().stream()
+                .filter(other -> !other.equals(server.key()))
+                .toList();
         Tasks tasks = context.tasks();
         List<CompletableFuture<Decision>> others = checkOtherWriters(server.key(), required, context);
         Deadline validity = tasks.deadline(MAX_READING_AGE);
         Decision decision;
         try {
-            decision = checkServer(server, required.withSemiSyncOf(context.plan()), tasks);
+            decision = checkServer(server, required, tasks);
         } catch (ServerException e) {
             decision = new Unknown(server.key(), String.valueOf(e.getMessage()));
         }
@@ -237,11 +292,12 @@ public final class WriteGate {
                 .toList();
     }
 
-    /** Reads no more than it needs, because a primary that is too busy for a status query must still get its writes back. */
-    private static Decision checkServer(ServerGateway server, WriteRequirements required, Tasks tasks)
-            throws ServerException {
+    /** Reads no more than it needs; see {@link Readings#ofIdentities}. */
+    private Decision checkServer(ServerGateway server, WriteRequirements required, Tasks tasks) throws ServerException {
 
-        if (required.serverId().isPresent() && !required.serverId().get().equals(server.readServerId())) {
+        Optional<Instance> probed =
+                readings.flatMap(seen -> seen.topology().member(server.key())).flatMap(Member::instance);
+        if (probed.isPresent() && !ServerIdentity.of(probed.get()).id().equals(server.readServerId())) {
             return new Refused(Cause.ANOTHER_SERVER, server.key());
         }
         if (required.runningSince().isPresent()
@@ -251,6 +307,14 @@ public final class WriteGate {
                         < 0
                 && server.readStatus().isReadOnly()) {
             return new Refused(Cause.RESTARTED, server.key());
+        }
+        if (required.binlogEnd().isPresent()
+                && !required.binlogEnd()
+                        .get()
+                        .equals(server.readBinlogEnd()
+                                .orElse(BinlogCoordinates.NONE)
+                                .toString())) {
+            return new Refused(Cause.CHANGED_SINCE_FENCE, server.key());
         }
         if (required.transactions().isEmpty() && !required.needsSemiSync()) {
             return ALLOWED;
