@@ -1,5 +1,9 @@
 package io.quorate.sim;
 
+import io.quorate.service.port.JobCommands;
+import io.quorate.consensus.statemachine.ClusterChange;
+import io.quorate.control.observe.readmodel.ClusterViews;
+import io.quorate.service.port.FindingQueries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.HttpSecurityKeys;
@@ -104,7 +108,36 @@ class JobRightsTest {
     }
 
     @Test
-    void resumingDoesNotLiftTheCheck() {
+    void theForecastObjectsIfTheClustersPrimaryIsUnknown() {
+        Simulation.run(sim -> {
+            Job job = new SimJobs(sim).get(startWithToken(sim, scheduledTakeover(sim)));
+            JobCommands commands = sim.awaitLeader().controlPlane().jobs();
+
+            assertThat(commands.forecast(job, sim.cluster("db1"))).isEmpty();
+            assertThat(commands.forecast(job, ClusterViews.withoutServers(sim.cluster("db1")))).isPresent();
+        });
+    }
+
+    @Test
+    void noStepBeginsIfTheClusterIsUnknownAtTheLastCheckOfTheRights() {
+        Simulation.run(sim -> {
+            SimJobs jobs = new SimJobs(sim);
+            long id = startWithToken(sim, scheduledTakeover(sim));
+            SimNode leader = sim.awaitLeader();
+            // The findings are read after the job has looked up its cluster, and before it checks the rights again.
+            leader.controlPlane().startJobs(() -> {
+                leader.tasks().await(leader.log().propose(new ClusterChange.RemoveCluster(sim.cluster("db1").name())));
+                return FindingQueries.NONE.report();
+            });
+
+            Job job = jobs.awaitRest(id);
+
+            assertThat(job.state()).isEqualTo(JobState.STOPPED);
+            assertThat(job.hasBegun()).isFalse();
+        });
+    }
+
+    @Test void resumingDoesNotLiftTheCheck() {
         Simulation.run(sim -> {
             SimJobs jobs = new SimJobs(sim);
             long id = startWithToken(sim, scheduledTakeover(sim));
