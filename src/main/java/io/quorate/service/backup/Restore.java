@@ -101,6 +101,7 @@ public record Restore(
             plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
         }
         metadata.addServerMetadata();
+ if (!log.supports(Formats.V9)) { new TagRestore(plan).reportShortenedEntries(); }
         metadata.addPermanentRules();
         addDiscards(plan);
         history.addLostServerDowntimes();

@@ -50,6 +50,17 @@ final class TagRestore {
                 tag -> new MetadataChange.DeleteTag(tag.server(), tag.name()));
     }
 
+    /** For a log that stores entries as tags. A tag cannot hold every part of every entry. */
+    void reportShortenedEntries() {
+        for (Change change : plan.changes()) {
+            if (change instanceof PutEntry put && put.forOlderNodes() instanceof MetadataChange.PutTag tag
+                    && !TagText.parse(tag.name(), tag.value()).equals(Optional.of(put.entry()))) {
+                plan.omit("The tag " + tag.name() + " of " + tag.key() + " is restored without its details, because not every node"
+                        + " supports log format 9; finish the upgrade, remove the tag and restore again");
+            }
+        }
+    }
+
     private Optional<? extends Change> restoration(InstanceKey server, ReservedTags.Row row, String text) {
         ServerRecord saved = plan.savedState.recordOf(server);
         return switch (row.onRestore()) {
