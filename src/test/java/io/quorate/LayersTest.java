@@ -18,17 +18,26 @@ import io.quorate.consensus.statemachine.tags.ReservedTags;
 import io.quorate.control.act.gate.WriteGate;
 import io.quorate.model.Annotations;
 import io.quorate.model.RecordEntry;
+import io.quorate.model.WriteOutage;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The import rules of docs/internals/architecture.md. */
 class LayersTest {
@@ -187,14 +196,69 @@ class LayersTest {
         assertThat(classes.stream()
                         .filter(type -> Set.of("model", "control", "health").contains(topLevelPackage(type)))
                         .filter(type -> !type.isEquivalentTo(Annotations.class))
-                        // It keeps the fences that it could not commit in a file, in the form of the tag.
-                        .filter(type -> !type.getSimpleName().equals("IsolationGuard"))
                         .flatMap(type -> type.getAccessesFromSelf().stream()))
                 .isNotEmpty()
                 .noneMatch(access -> tagAccessors.contains(access.getName())
                         || access.getTargetOwner().getPackageName().equals(ReservedTags.class.getPackageName())
                         || access.getTargetOwner().isEquivalentTo(MetadataChange.PutTag.class)
                         || access.getTargetOwner().isEquivalentTo(MetadataChange.DeleteTag.class));
+    }
+
+    /** Reasons, messages and evidence are for people, and an operator chooses some of them. Decisions read typed fields. */
+    @Test
+    void noDecisionInspectsText() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (String layer : List.of("model", "control", "health")) {
+            try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/quorate", layer))) {
+                files.filter(file -> file.toString().endsWith(".java"))
+                        .filter(file -> !file.getParent().endsWith("health/timeline")
+                                && !file.endsWith("model/WriteOutage.java"))
+                        .forEach(sources::add);
+            }
+        }
+
+        assertThat(TextInspections.in(sources))
+                .containsExactlyInAnyOrder(
+                        // A database server has written this message.
+                        "ReplicationError.java: CONNECT_TIMEOUT.matcher(message)",
+                        "ReplicationError.java: RETRY_TIME.matcher(message)",
+                        // These only shorten a message.
+                        "RelocationAttempts.java: sentence.indexOf(prefix)",
+                        "ExpiryFindings.java: message.split(\"; \", -1)");
+    }
+
+    /** The timeline and the length of an outage are read from the messages of the history, so they are only for display. */
+    @Test
+    void noDecisionUsesWhatIsReadFromTheHistorysMessages() {
+        Predicate<JavaClass> readsMessages = type ->
+                type.getPackageName().equals("io.quorate.health.timeline") || type.isEquivalentTo(WriteOutage.class);
+        assertThat(classes.stream()
+                        .filter(type -> Set.of("model", "consensus", "control", "health")
+                                .contains(topLevelPackage(type)))
+                        .filter(readsMessages.negate())
+                        .flatMap(type -> type.getAccessesFromSelf().stream()))
+                .isNotEmpty()
+                .noneMatch(access -> readsMessages.test(access.getTargetOwner()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "return lock.reason().endsWith(MARK);",
+                "return owner.equals(JOB_OWNER);",
+                "return downtime.reason().equals(label);",
+                "return PATTERN.matcher(step.message()).find();",
+                "var lines = failure.evidence(); return lines.contains(FORCED);",
+                "return result.errors().stream().anyMatch(line -> line.startsWith(PREFIX));",
+                "return downtime.map(Downtime::reason).filter(LOST::equals).isPresent();",
+                "for (var line : failure.evidence()) { return line.split(SPACE).length > 1; }",
+                "return switch (failure.commandHint()) { case \"recover\" -> true; default -> false; };",
+                "return job.requestId().startsWith(PREFIX);"
+            })
+    void theUsualWaysToInspectTextAreFound(String body, @TempDir Path folder) throws IOException {
+        Path source = Files.writeString(folder.resolve("Rule.java"), "class Rule { boolean holds() { " + body + " } }");
+
+        assertThat(TextInspections.in(List.of(source))).hasSize(1);
     }
 
     /** The compiler demands a permit from every caller that clears {@code read_only} or {@code super_read_only}. */

@@ -32,14 +32,14 @@ public record ServerVersion(ServerFlavor flavor, int major, int minor, int patch
                 comment);
     }
 
-    private static ServerFlavor flavorOf(String text, String comment) {
+    private static ServerFlavor flavorOf(String text, String versionComment) {
         if (text.contains("MariaDB")) {
             return ServerFlavor.MARIADB;
         }
         if (text.toLowerCase(Locale.ROOT).contains("maxscale")) {
             return ServerFlavor.MAXSCALE;
         }
-        return comment.contains("Percona") ? ServerFlavor.PERCONA : ServerFlavor.MYSQL;
+        return versionComment.contains("Percona") ? ServerFlavor.PERCONA : ServerFlavor.MYSQL;
     }
 
     /** Ignores the flavor. */

@@ -1,17 +1,15 @@
 package io.quorate.sim;
 
-import io.quorate.service.port.JobCommands;
-import io.quorate.consensus.statemachine.ClusterChange;
-import io.quorate.control.observe.readmodel.ClusterViews;
-import io.quorate.service.port.FindingQueries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.keys.HttpSecurityKeys;
 import io.quorate.config.keys.UserKeys;
+import io.quorate.consensus.statemachine.ClusterChange;
 import io.quorate.consensus.statemachine.JobChange;
 import io.quorate.consensus.statemachine.UserChange;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.run.RequestRegistry;
+import io.quorate.control.observe.readmodel.ClusterViews;
 import io.quorate.model.jobs.Job;
 import io.quorate.model.jobs.JobKind;
 import io.quorate.model.jobs.JobRequest;
@@ -23,6 +21,8 @@ import io.quorate.model.users.NamedUser;
 import io.quorate.model.users.Permissions;
 import io.quorate.model.users.Role;
 import io.quorate.service.Requester;
+import io.quorate.service.port.FindingQueries;
+import io.quorate.service.port.JobCommands;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -114,7 +114,8 @@ class JobRightsTest {
             JobCommands commands = sim.awaitLeader().controlPlane().jobs();
 
             assertThat(commands.forecast(job, sim.cluster("db1"))).isEmpty();
-            assertThat(commands.forecast(job, ClusterViews.withoutServers(sim.cluster("db1")))).isPresent();
+            assertThat(commands.forecast(job, ClusterViews.withoutServers(sim.cluster("db1"))))
+                    .isPresent();
         });
     }
 
@@ -126,7 +127,10 @@ class JobRightsTest {
             SimNode leader = sim.awaitLeader();
             // The findings are read after the job has looked up its cluster, and before it checks the rights again.
             leader.controlPlane().startJobs(() -> {
-                leader.tasks().await(leader.log().propose(new ClusterChange.RemoveCluster(sim.cluster("db1").name())));
+                leader.tasks()
+                        .await(leader.log()
+                                .propose(new ClusterChange.RemoveCluster(
+                                        sim.cluster("db1").name())));
                 return FindingQueries.NONE.report();
             });
 
@@ -137,7 +141,8 @@ class JobRightsTest {
         });
     }
 
-    @Test void resumingDoesNotLiftTheCheck() {
+    @Test
+    void resumingDoesNotLiftTheCheck() {
         Simulation.run(sim -> {
             SimJobs jobs = new SimJobs(sim);
             long id = startWithToken(sim, scheduledTakeover(sim));

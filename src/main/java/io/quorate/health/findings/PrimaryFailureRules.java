@@ -137,10 +137,18 @@ final class PrimaryFailureRules {
     }
 
     private static String describeUnconfirmed(Diagnosis diagnosis) {
-        return diagnosis.code().recovery().isEmpty()
-                        && diagnosis.code().meaning().startsWith("unreachable")
-                ? diagnosis.code().meaning()
-                : "unreachable, but its replicas have not confirmed a failure";
+        return switch (diagnosis.code()) {
+            case DEAD_PRIMARY_WITHOUT_REPLICAS,
+                    DEAD_PRIMARY_AND_REPLICAS,
+                    UNREACHABLE_PRIMARY_WITH_LAGGING_REPLICAS,
+                    UNREACHABLE_PRIMARY,
+                    UNREACHABLE_CO_PRIMARY,
+                    DEAD_INTERMEDIATE_SOURCE_WITH_SINGLE_REPLICA,
+                    DEAD_INTERMEDIATE_SOURCE_AND_REPLICAS,
+                    UNREACHABLE_INTERMEDIATE_SOURCE_WITH_LAGGING_REPLICAS,
+                    UNREACHABLE_INTERMEDIATE_SOURCE -> diagnosis.code().meaning();
+            default -> "unreachable, but its replicas have not confirmed a failure";
+        };
     }
 
     private static DraftFinding confirmedFailure(ClusterFacts facts, Member primary, ReadinessForecast forecast) {

@@ -59,8 +59,8 @@ final class Gauges {
      * Escapes the control characters in a label, except line feeds. The Prometheus exporter escapes line feeds itself,
      * but no other control characters.
      */
-    private static String escapeLabel(String label) {
-        return Stream.of(label.split("\n", -1)).map(Printable::escapeLine).collect(Collectors.joining("\n"));
+    private static String escapeLabel(String value) {
+        return Stream.of(value.split("\n", -1)).map(Printable::escapeLine).collect(Collectors.joining("\n"));
     }
 
     void removeUnset() {

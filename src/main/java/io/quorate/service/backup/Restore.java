@@ -101,7 +101,9 @@ public record Restore(
             plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
         }
         metadata.addServerMetadata();
- if (!log.supports(Formats.V9)) { new TagRestore(plan).reportShortenedEntries(); }
+        if (!log.supports(Formats.V9)) {
+            new TagRestore(plan).reportShortenedEntries();
+        }
         metadata.addPermanentRules();
         addDiscards(plan);
         history.addLostServerDowntimes();

@@ -53,9 +53,11 @@ final class TagRestore {
     /** For a log that stores entries as tags. A tag cannot hold every part of every entry. */
     void reportShortenedEntries() {
         for (Change change : plan.changes()) {
-            if (change instanceof PutEntry put && put.forOlderNodes() instanceof MetadataChange.PutTag tag
+            if (change instanceof PutEntry put
+                    && put.forOlderNodes() instanceof MetadataChange.PutTag tag
                     && !TagText.parse(tag.name(), tag.value()).equals(Optional.of(put.entry()))) {
-                plan.omit("The tag " + tag.name() + " of " + tag.key() + " is restored without its details, because not every node"
+                plan.omit("The tag " + tag.name() + " of " + tag.key()
+                        + " is restored without its details, because not every node"
                         + " supports log format 9; finish the upgrade, remove the tag and restore again");
             }
         }

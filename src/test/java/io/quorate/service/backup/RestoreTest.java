@@ -379,20 +379,27 @@ class RestoreTest {
         restoreInto(restoredLog).run(Backup.read(new ByteArrayInputStream(file.toByteArray())), false);
 
         assertThat(restoredLog.state().recordOf(key("db1")).entries()).containsExactly(reused);
- FakeLog duringUpgrade = new FakeLog();
- duringUpgrade.limitFormat(Formats.V7);
- assertThat(restoreInto(duringUpgrade).preview(Backup.of(originalLog.state(), NOW), false).isComplete()).isFalse();
+        FakeLog duringUpgrade = new FakeLog();
+        duringUpgrade.limitFormat(Formats.V7);
+        assertThat(restoreInto(duringUpgrade)
+                        .preview(Backup.of(originalLog.state(), NOW), false)
+                        .isComplete())
+                .isFalse();
     }
 
     @Test
- void theTagsOfTheLastReleaseAreRestoredWholeDuringAnUpgrade() {
- TestTags.releasedTags(key("db2")).forEach(tag -> apply(originalLog, tag));
- restoredLog.limitFormat(Formats.V7);
+    void theTagsOfTheLastReleaseAreRestoredWholeDuringAnUpgrade() {
+        TestTags.releasedTags(key("db2")).forEach(tag -> apply(originalLog, tag));
+        restoredLog.limitFormat(Formats.V7);
 
- assertThat(restoreInto(restoredLog).preview(Backup.of(originalLog.state(), NOW), false).isComplete()).isTrue();
- }
+        assertThat(restoreInto(restoredLog)
+                        .preview(Backup.of(originalLog.state(), NOW), false)
+                        .isComplete())
+                .isTrue();
+    }
 
- @Test void theLockOfAnOperationIsNotRestored() {
+    @Test
+    void theLockOfAnOperationIsNotRestored() {
         apply(
                 originalLog,
                 new MetadataChange.LockServers(

@@ -2,10 +2,10 @@ package io.quorate.control.observe.readmodel;
 
 import io.quorate.control.diagnose.analysis.AnalysisChangelog;
 import io.quorate.model.Annotations;
+import io.quorate.model.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.quorate.model.Topology;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,7 +19,8 @@ public final class ClusterViews {
         return new ClusterView(
                 Topology.of(cluster.name(), List.of(), _ -> Annotations.NONE),
                 new ClusterView.Analysis(List.of(), AnalysisChangelog.EMPTY, Map.of()),
-                new ClusterView.ClusterIdentity(cluster.id(), cluster.alias(), Optional.empty(), new TreeMap<>(), Optional.empty()),
+                new ClusterView.ClusterIdentity(
+                        cluster.id(), cluster.alias(), Optional.empty(), new TreeMap<>(), Optional.empty()),
                 cluster.domain());
     }
 }

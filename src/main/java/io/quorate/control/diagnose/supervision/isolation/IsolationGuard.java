@@ -6,8 +6,9 @@ import io.quorate.adapters.mysql.WriteClaim;
 import io.quorate.adapters.mysql.sql.ServerException;
 import io.quorate.base.concurrent.Tasks;
 import io.quorate.config.keys.RecoveryKeys;
+import io.quorate.consensus.log.BegunFence;
 import io.quorate.consensus.log.RecordWriter;
-import io.quorate.consensus.statemachine.tags.TagText;
+import io.quorate.consensus.log.UncommittedFences;
 import io.quorate.control.act.operations.executor.StepGuard;
 import io.quorate.control.act.recovery.run.FenceExecutor;
 import io.quorate.control.act.recovery.run.RecoveryServices;
@@ -87,10 +88,8 @@ public final class IsolationGuard {
         this.dataCenter = dataCenter;
         this.clusters = clusters;
         this.timeSinceLeaderContact = timeSinceLeaderContact;
-        this.uncommittedFences = new UncommittedFences<>(
-                file, text -> TagText.parse(IsolationFence.TAG, text).map(IsolationFence.class::cast), TagText::format);
-        this.begunFences = new UncommittedFences<>(
-                file.resolveSibling(file.getFileName() + ".begun"), BegunFence::parse, BegunFence::text);
+        this.uncommittedFences = UncommittedFences.applied(file);
+        this.begunFences = UncommittedFences.begun(file);
         this.interruptedFences = new ConcurrentHashMap<>(begunFences.all());
     }
 

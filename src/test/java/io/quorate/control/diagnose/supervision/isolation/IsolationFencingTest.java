@@ -12,8 +12,8 @@ import io.quorate.base.concurrent.ThreadTasks;
 import io.quorate.config.keys.Key;
 import io.quorate.config.keys.RecoveryKeys;
 import io.quorate.config.keys.Values;
+import io.quorate.consensus.log.UncommittedFences;
 import io.quorate.consensus.statemachine.MetadataChange;
-import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.consensus.statemachine.tags.TestTags;
 import io.quorate.control.act.operations.run.FakeServer;
 import io.quorate.control.act.operations.run.FakeServers;
@@ -189,8 +189,7 @@ class IsolationFencingTest {
     void dropsAFenceRecordIfThePrimaryHasWrittenSinceItWasFenced() throws ServerException {
         servers.forChanges(PRIMARY, TestClaims.CLAIM)
                 .setReadOnly(/* withSuperReadOnly= */ true, Duration.ofSeconds(30));
-        new UncommittedFences<>(fencesFile(), text -> TestTags.parse(IsolationFence.class, text), TagText::format)
-                .put(PRIMARY, new IsolationFence("older.000001:4", false));
+        UncommittedFences.applied(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         endPartitionAndRestartNode();
 

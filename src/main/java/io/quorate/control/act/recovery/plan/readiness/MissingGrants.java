@@ -45,8 +45,8 @@ public final class MissingGrants {
                 .flatMap(MissingGrants::privilegeNamedIn);
     }
 
-    private static Optional<String> privilegeNamedIn(String error) {
-        Matcher matcher = ACCESS_DENIED.matcher(error);
+    private static Optional<String> privilegeNamedIn(String serverError) {
+        Matcher matcher = ACCESS_DENIED.matcher(serverError);
         return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 

@@ -1,6 +1,8 @@
-package io.quorate.control.diagnose.supervision.isolation;
+package io.quorate.consensus.log;
 
+import io.quorate.consensus.statemachine.tags.TagText;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.RecordEntry.IsolationFence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * The fences that this node has begun or applied, but could not yet commit to the Raft log, kept in a properties file. If the
  * file is lost, the only effect is that a fenced primary is not made writable again automatically.
  */
-final class UncommittedFences<T> {
+public final class UncommittedFences<T> {
     private static final Logger LOG = LoggerFactory.getLogger(UncommittedFences.class);
 
     private final Path file;
@@ -27,7 +29,19 @@ final class UncommittedFences<T> {
     private final Function<String, Optional<T>> parser;
     private final Function<T, String> formatter;
 
-    UncommittedFences(Path file, Function<String, Optional<T>> parser, Function<T, String> formatter) {
+    /** The file holds each fence in the form of its tag. */
+    public static UncommittedFences<IsolationFence> applied(Path file) {
+        return new UncommittedFences<>(
+                file, text -> TagText.parse(IsolationFence.TAG, text).map(IsolationFence.class::cast), TagText::format);
+    }
+
+    /** @param file the file of the {@link #applied} fences, beside which these are kept */
+    public static UncommittedFences<BegunFence> begun(Path file) {
+        return new UncommittedFences<>(
+                file.resolveSibling(file.getFileName() + ".begun"), BegunFence::parse, BegunFence::text);
+    }
+
+    private UncommittedFences(Path file, Function<String, Optional<T>> parser, Function<T, String> formatter) {
         this.file = file;
         this.parser = parser;
         this.formatter = formatter;
@@ -44,7 +58,7 @@ final class UncommittedFences<T> {
     }
 
     /** The uncommitted fences. Does not block. */
-    Map<InstanceKey, T> all() {
+    public Map<InstanceKey, T> all() {
         Map<InstanceKey, T> fencesByServer = new TreeMap<>();
         fences.entrySet()
                 .forEach(entry -> InstanceKey.parse(entry.getKey().toString())
@@ -53,12 +67,12 @@ final class UncommittedFences<T> {
         return fencesByServer;
     }
 
-    synchronized void put(InstanceKey server, T fence) {
+    public synchronized void put(InstanceKey server, T fence) {
         fences.setProperty(server.toString(), formatter.apply(fence));
         save();
     }
 
-    synchronized void remove(InstanceKey server, T fence) {
+    public synchronized void remove(InstanceKey server, T fence) {
         fences.remove(server.toString(), formatter.apply(fence));
         save();
     }

@@ -1,4 +1,4 @@
-package io.quorate.control.diagnose.supervision.isolation;
+package io.quorate.consensus.log;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param hadSemiSync whether semi-sync was enabled just before the attempt. The last probe may be too old to tell
  */
-record BegunFence(Instant at, boolean hadSemiSync) {
+public record BegunFence(Instant at, boolean hadSemiSync) {
 
     static Optional<BegunFence> parse(String text) {
         String[] words = text.split(" ", -1);
