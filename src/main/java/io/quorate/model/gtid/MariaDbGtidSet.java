@@ -68,11 +68,14 @@ public final class MariaDbGtidSet implements GtidSet {
 
     /** The position after all of {@code gtids}. */
     public static MariaDbGtidSet of(Collection<MariaDbGtid> gtids) {
+        if (gtids.isEmpty()) {
+            return EMPTY;
+        }
         Map<Long, List<MariaDbGtid>> byDomain =
                 gtids.stream().collect(Collectors.groupingBy(MariaDbGtid::domain, TreeMap::new, Collectors.toList()));
         TreeMap<Long, MariaDbDomain> domains = new TreeMap<>();
         byDomain.forEach((domain, domainGtids) -> domains.put(domain, MariaDbDomain.of(domainGtids)));
-        return domains.isEmpty() ? EMPTY : new MariaDbGtidSet(domains);
+        return new MariaDbGtidSet(domains);
     }
 
     @Override
@@ -139,7 +142,9 @@ public final class MariaDbGtidSet implements GtidSet {
 
     /** The last GTID of each domain and server ID, ordered by domain and sequence number. */
     public List<MariaDbGtid> lastGtids() {
-        return domains.values().stream().flatMap(d -> d.lastGtids().stream()).toList();
+        return domains.size() == 1
+                ? domains.firstEntry().getValue().lastGtids()
+                : domains.values().stream().flatMap(d -> d.lastGtids().stream()).toList();
     }
 
     /** The last transaction of a domain; empty if it has none. */
